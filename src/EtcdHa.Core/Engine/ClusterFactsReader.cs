@@ -375,6 +375,7 @@ internal sealed class ClusterFactsReader(
             CaKeyPath = folder.CaKeyPath,
             HasCaKey = File.Exists(folder.CaKeyPath),
             IsRotatingCa = new StagedRotation(folder).CurrentPhase is not null,
+            WasLockedOut = new StagedRotation(folder).WasLockedOut,
             Ca = StagedMember.ReadCa(folder),
             Leaves = (from member in topology.Members
                       from name in KubeadmCertificates.LeafNames

@@ -16,6 +16,9 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// <summary>The extension of the marker file for <c>WasOldDropped</c>.</summary>
     public const string Dropped = ".dropped";
 
+    /// <summary>The extension of the marker file for <c>WasLockedOut</c>.</summary>
+    public const string LockedOut = ".locked-out";
+
     private const string Old = "etcd/old-ca";
     private const string New = "etcd/new-ca";
 
@@ -74,6 +77,11 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// server might still trust only the new CA.
     /// </summary>
     public bool WasOldDropped => _files.Exists(folder.CaPath(Old, Dropped));
+
+    /// <summary>Whether the rotation has begun to replace the CA in one step, so that no process has trusted both CAs.</summary>
+    public bool WasLockedOut => _files.Exists(folder.CaPath(Old, LockedOut));
+
+    public void RecordLockout() => _files.WriteText(folder.CaPath(Old, LockedOut), "CA rotation: all members get the new CA at once.\n");
 
     /// <summary>Throws unless the staging folder has the key of the CA that remains, which signs the members' certificates.</summary>
     /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>.</exception>
@@ -148,7 +156,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     {
         // The order is safe if interrupted. new-ca.crt goes first, because it marks a rotation in progress. old-ca.crt goes last, because
         // it shows the next command that the cleanup is unfinished.
-        string[] inOrder = [New + ".crt", _names.Outgoing + ".key", _names.Target + ".key", Old + Dropped, Old + ".crt"];
+        string[] inOrder = [New + ".crt", _names.Outgoing + ".key", _names.Target + ".key", Old + Dropped, Old + LockedOut, Old + ".crt"];
         foreach (string file in inOrder)
         {
             _files.Delete(folder.CaPath(file, ""));

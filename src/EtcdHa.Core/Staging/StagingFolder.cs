@@ -300,7 +300,7 @@ internal sealed class StagingFolder
     {
         bool holdsCa = folder == Join(Path, CertificatesName);
         IEnumerable<string> certificates = CertificateFileNames().Select(name => Join(folder, name))
-            .Concat(holdsCa ? CaPaths(".crt", ".key", StagedRotation.Dropped) : []);
+            .Concat(holdsCa ? CaPaths(".crt", ".key", StagedRotation.Dropped, StagedRotation.LockedOut) : []);
         string[] gone =
         [
             .. DeleteGenerated(Join(folder, KubeadmConfigName)), .. DeleteGenerated(Join(folder, ManifestName)),

@@ -81,4 +81,7 @@ public enum EtcdActionCondition
 
     /// <summary>The operator has an older backup that may fill the gaps of a salvaged one.</summary>
     OlderBackupExists = 1 << 24,
+
+    /// <summary>No copy of the CA key is left, and no external CA can sign certificates.</summary>
+    CaKeyIsLost = 1 << 25,
 }

@@ -45,11 +45,18 @@ internal static class CertificateFindings
 
         Proposal renew = Proposals.OnMembers(
             "Renew the certificates.", RenewCmdlet, new(ClusterOperation.RenewCertificates, [.. due.Select(c => c.Member).Distinct()]));
+        bool lacksKey = facts.Topology.ManagedBy == EtcdManager.EtcdHa && !facts.IsCaKeyAvailable;
+        if (lacksKey)
+        {
+            renew = renew.Noting("This needs an external CA, or the CA key, which was not found.");
+        }
+
+        Proposal rotate = RotateCa(facts).If(Questions.CaKeyIsLost).When(lacksKey);
         foreach (IGrouping<EtcdMember, Placed> host in due.GroupBy(c => c.Member))
         {
             string what = $"the {(host.Count() == 1 ? "certificate" : "first of the certificates")} "
                 + string.Join(", ", host.Select(c => c.Name));
-            yield return new Finding(id, severity, host.Key.Name, $"{what} {Expiry(facts, host.Min(c => c.NotAfter))}", renew);
+            yield return new Finding(id, severity, host.Key.Name, $"{what} {Expiry(facts, host.Min(c => c.NotAfter))}", renew, rotate);
         }
 
         if (due.Length == 0 && OnPorts(facts) is { } end && IdOf(facts, end) == id)

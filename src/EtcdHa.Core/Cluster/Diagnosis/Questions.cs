@@ -152,6 +152,7 @@ internal static class Questions
         "you have reviewed the objects at risk, which the restore lists again with -Rollback -WhatIf");
 
     public static readonly Question OlderBackupExists = new(Answer.OlderBackupExists, "you have an older backup");
+    public static readonly Question CaKeyIsLost = new(Answer.CaKeyIsLost, "no copy of the CA key is left");
 
     public static Condition AreGone(IReadOnlyList<EtcdMember> members)
         => (members.Count == 1 ? HostIsGone : HostsAreGone).About(Proposals.Names(members));

@@ -66,8 +66,8 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
         ClusterOperation.ConfigureKubelet => MissingLocks(facts) ?? (MayLoseQuorum ? null : Unrestartable(facts)),
         ClusterOperation.Operate or ClusterOperation.ScheduleBackups => Incomplete(facts),
 
-        // Members with an expired CA cannot become healthy before the rotation.
-        ClusterOperation.RotateCa when facts.OwnHosts.Any(host => host.Ca?.Documents.Max(ca => ca?.NotAfter) < facts.Now) => null,
+        // Members that are locked out cannot become healthy before the rotation.
+        ClusterOperation.RotateCa when CaLockout.Applies(facts) => null,
         ClusterOperation.Upgrade or ClusterOperation.RotateCa
             => Incomplete(facts) ?? (facts.View.Alarms.Any() ? "an alarm is active" : null),
         _ => null,

@@ -16,6 +16,9 @@ internal sealed record StagedFacts(string Path)
     /// <summary>Whether the staging folder contains the files of an unfinished CA rotation.</summary>
     public bool IsRotatingCa { get; init; }
 
+    /// <summary>Whether that rotation replaces the CA of all members at once.</summary>
+    public bool WasLockedOut { get; init; }
+
     public PlacedCertificate? Ca { get; init; }
 
     public bool HasCaKey { get; init; }

@@ -25,7 +25,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     public IReadOnlyList<Phase> PhasesOf(RotationState state) => state switch
     {
         { IsCleanupOnly: true } => [DeleteOldKey() with { Pending = StagedCaFiles, Apply = _ => Rotator.DeleteStagedFiles() }],
-        { IsLockedOut: true } => [.. Start(state), .. ReplaceExpiredCa(state)],
+        { IsLockedOut: true } => [.. Start(state), .. ReplaceAtOnce(state)],
         _ =>
         [
             .. Start(state),
@@ -153,14 +153,14 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         },
         CopyToControlPlane("copy-remaining-ca", $"Copy a CA file that contains only {Target} to the control plane", state),
 
-        // After an interrupted rotation, the running API servers may still trust only the expired CA.
-        RestartApiServers("restart-locked-out-api-servers", state).When(state.IsOutgoingExpired),
+        // After an interrupted rotation, the running API servers may still trust only the old CA.
+        RestartApiServers("restart-locked-out-api-servers", state).When(state.WasLockedOut),
         CompareData(),
         DeleteOldKey(),
     ];
 
-    // All members get the new CA at once. This causes no additional outage, because with an expired CA they already reject all clients.
-    private Phase[] ReplaceExpiredCa(RotationState state) =>
+    // All members get the new CA at once. This causes no additional outage, because they already reject all clients.
+    private Phase[] ReplaceAtOnce(RotationState state) =>
     [
         new("replace-certificates", "Give every member the new CA and new certificates")
         {

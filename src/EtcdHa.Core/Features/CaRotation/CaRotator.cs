@@ -34,7 +34,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     public string OldKeyPath => _oldKey.Path;
 
-    private RotationInspector Inspector => field ??= new(context, request, _rotation, _files);
+    private RotationInspector Inspector => field ??= new(context, request, _rotation);
 
     /// <inheritdoc cref="RotationInspector.ObserveAsync"/>
     public Task<RotationState> ObserveAsync(CancellationToken cancellationToken) => Inspector.ObserveAsync(cancellationToken);
@@ -250,10 +250,11 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     };
 
     /// <summary>
-    /// Replaces an expired CA and all its certificates on the hosts. They can be verified only after the members have restarted.
+    /// Replaces the CA and all its certificates on the hosts. They can be verified only after the members have restarted.
     /// </summary>
     public async Task ReplaceAllAsync(CancellationToken cancellationToken)
     {
+        _rotation.RecordLockout();
         await PlaceCaAsync(EtcdCaRotationPhase.RemoveOldCa, cancellationToken);
         IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
         await ForEachAsync((member, _, token) => _renewal.ReplaceAsync(found.First(m => m.Member == member), token), cancellationToken);

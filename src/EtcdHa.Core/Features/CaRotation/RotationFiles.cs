@@ -23,20 +23,6 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         => session.QueryAsync(TextOf(path), cancellationToken);
 
     /// <summary>
-    /// Checks by the host's clock whether the outgoing CA has expired. Before the rotation has begun, checks all CAs in the host's file.
-    /// </summary>
-    public async Task<bool> HasExpiredAsync(HostSession session, CancellationToken cancellationToken)
-    {
-        HostQuery<string> trusted = TextOf(MemberCaPath);
-        var clock = new HostQuery<long>(
-            "date '+now|%s'", answer => long.TryParse(answer.Value("now"), out long now) ? now : throw answer.Unreadable());
-        HostAnswer answer = await session.QueryAsync([trusted, clock], cancellationToken);
-        CertificateDocument?[] outgoing =
-            [.. CertificateDocument.ReadAll(rotation.OutgoingPem is { Length: > 0 } leaving ? leaving : answer.Of(trusted))];
-        return outgoing.Length > 0 && outgoing.All(ca => ca?.NotAfter.ToUnixTimeSeconds() < answer.Of(clock));
-    }
-
-    /// <summary>
     /// Checks that the staging folder has every CA in a host's CA file. The rotation would remove any other CA, and lock out its clients.
     /// </summary>
     public async Task<bool> TrustsOnlyKnownCasAsync(HostSession session, string path, CancellationToken cancellationToken)

@@ -1,19 +1,23 @@
 using System.Collections.Concurrent;
 using System.Net;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>Observes how far a CA rotation has progressed, and which clients it would affect. Changes nothing.</summary>
-internal sealed class RotationInspector(ClusterContext context, RotationRequest request, StagedRotation rotation, RotationFiles files)
-    : IAsyncDisposable
+internal sealed class RotationInspector(ClusterContext context, RotationRequest request, StagedRotation rotation) : IAsyncDisposable
 {
     private readonly ControlPlaneHosts _controlPlane = new(context);
+
+    private bool HasOldKey => rotation.CurrentPhase is null ? context.Staging.Files.Exists(context.Staging.CaKeyPath) : rotation.HasOldKey;
 
     /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public async Task<RotationState> ObserveAsync(CancellationToken cancellationToken)
@@ -36,8 +40,10 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
         IReadOnlyList<string> unknown = isLockedOut ? [] : await UnknownClientsAsync(controlPlane, cancellationToken);
         if (isLockedOut)
         {
-            context.Events.Warning($"The CA of {context.Topology} has expired, and the members reject all clients. All members will get a "
-                + "new CA and restart together. Afterwards, give the new CA to any client outside the topology, and restart that client.");
+            context.Events.Warning(
+                $"The CA or the certificates of {context.Topology} have expired, and the members reject all clients. All members will get "
+                + "a new CA and restart together. Afterwards, give the new CA to any client outside the topology, and restart that "
+                + "client.");
         }
         else if (unknown.Count > 0)
         {
@@ -50,9 +56,9 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
         {
             Begun = begun,
             HasStagedCa = context.Staging.Files.Exists(context.Staging.CaCertificatePath),
-            HasOldKey = begun is null ? context.Staging.Files.Exists(context.Staging.CaKeyPath) : rotation.HasOldKey,
+            HasOldKey = HasOldKey,
             WasOldCaRemoved = rotation.WasOldDropped,
-            IsOutgoingExpired = CertificateDocument.TryRead(rotation.OutgoingPem, out _)?.NotAfter < context.Clock.GetUtcNow(),
+            WasLockedOut = rotation.WasLockedOut && !request.IsRollback,
             IsLockedOut = isLockedOut,
             UnknownClients = unknown,
             ControlPlane = controlPlane,
@@ -85,10 +91,27 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
             return false;
         }
 
-        // Check expiry against the hosts' clocks, because the workstation's clock may be wrong.
+        // An interrupted run may have replaced the expired certificates already.
+        if (rotation.WasLockedOut)
+        {
+            return true;
+        }
+
         var expired = new ConcurrentBag<bool>();
-        await ForEachAsync(async (_, session, token) => expired.Add(await files.HasExpiredAsync(session, token)), cancellationToken);
-        return expired.All(isExpired => isExpired);
+        await ForEachAsync(async (member, session, token) => expired.Add(await HasExpiredAsync(member, session, token)), cancellationToken);
+        return QuorumRule.IsMajority(expired.Count(isExpired => isExpired), expired.Count);
+    }
+
+    // Uses the host's clock, because the workstation's clock may be wrong.
+    private async Task<bool> HasExpiredAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
+    {
+        HostQuery<HostFacts> facts = HostFacts.Query(context.Topology, member);
+        var clock = new HostQuery<DateTimeOffset>(
+            "date '+now|%s'", answer => RemoteAnswer.ParseTime(answer.Value("now")) ?? throw answer.Unreadable());
+        HostAnswer answer = await session.QueryAsync([facts, clock], cancellationToken);
+        HostFacts host = answer.Of(facts);
+        string outgoing = rotation.OutgoingPem.Length > 0 ? rotation.OutgoingPem : host.Ca?.Pem ?? "";
+        return CaLockout.HasExpired(host, CertificateDocument.ReadAll(outgoing), HasOldKey, answer.Of(clock));
     }
 
     /// <summary>Describes the connected clients that are not on a control plane host, on the workstation or in -KnownClient.</summary>

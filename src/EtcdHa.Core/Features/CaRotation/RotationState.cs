@@ -20,9 +20,10 @@ internal sealed record RotationState
     /// <summary>Whether the old CA may already have been removed from a host.</summary>
     public bool WasOldCaRemoved { get; init; }
 
-    public bool IsOutgoingExpired { get; init; }
+    /// <inheritdoc cref="Staging.StagedRotation.WasLockedOut"/>
+    public bool WasLockedOut { get; init; }
 
-    /// <summary>Whether the members reject all clients because their CA has expired.</summary>
+    /// <summary>Whether the members reject all clients, and only a new CA helps. See <see cref="Cluster.Safety.CaLockout"/>.</summary>
     public bool IsLockedOut { get; init; }
 
     /// <summary>The clients that are connected to etcd, but are neither listed in the topology nor specified with -KnownClient.</summary>

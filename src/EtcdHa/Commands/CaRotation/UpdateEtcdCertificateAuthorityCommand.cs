@@ -25,8 +25,9 @@ namespace EtcdHa.Commands;
 /// <para>The old CA's private key may be only on a host, and not in the staging folder. In that case, the key stays on that host as
 /// ca.key.etcdha-old until the rotation ends. To use -Undo after the Reissue phase has started, first copy that key into the staging folder
 /// as pki/etcd/old-ca.key.</para>
-/// <para>If the old CA has already expired, the members reject all clients and soon reject each other. In that case, the cmdlet makes the
-/// changes of all three phases at once. It restarts all members together, and then restarts the API servers.</para>
+/// <para>If the old CA has already expired, the members reject all clients and soon reject each other. The same is true if their
+/// certificates have expired, and the staging folder has no CA key to renew them. In both cases, the cmdlet makes the changes of all three
+/// phases at once. It restarts all members together, and then restarts the API servers.</para>
 /// <para>In each phase, the API servers on the topology's control plane hosts get updated certificate files. An API server reads the CA
 /// certificate only at startup. The Reissue phase therefore begins by restarting the API servers, one at a time. To restart an API server,
 /// the cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in kube-apiserver.yaml. The cmdlet then waits until the new process

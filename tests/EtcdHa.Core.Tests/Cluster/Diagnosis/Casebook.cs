@@ -194,6 +194,7 @@ internal static class Casebook
         ["upkeep: restored from another workstation"] = () => ModelFacts.Of(new([Up, Up, Up], Workstation: Workstation.OldClusterId)),
         ["upkeep: the certificates expire soon"] = () => Healthy with { Now = ModelFacts.Now.AddDays(350) },
         ["upkeep: the certificates have expired"] = () => Healthy with { Now = ModelFacts.Now.AddDays(400) },
+        ["upkeep: the certificates have expired, and the CA key is lost"] = ExpiredWithoutCaKey,
         ["upkeep: a bad network"] = BadNetwork,
         ["upkeep: a host was edited"] = Edited,
         ["upkeep: the backups fail"] = FailingBackups,
@@ -340,6 +341,15 @@ internal static class Casebook
             Steps = [],
         },
     });
+
+    private static ClusterFacts ExpiredWithoutCaKey()
+    {
+        ClusterFacts facts = WithoutAnswers(row => row with { HasHandshakeTimedOut = true, HasTimedOut = true });
+        EtcdQuorumMember[] silent = [.. facts.Quorum.Members.Select(m => m with { Reason = "no answer within 10 s (TLS handshake)" })];
+        facts = facts.With(facts.View with { Quorum = facts.Quorum with { Members = silent } });
+        facts = facts with { Now = ModelFacts.Now.AddDays(400), Staged = facts.Staged with { HasCaKey = false } };
+        return WithHosts(facts, host => host with { AppliedSettings = AppliedSettings.None, IsAwaitingFirstQuorum = true });
+    }
 
     private static ClusterFacts BadNetwork()
         => WithHealth(Healthy, row => row.MemberId == "3" ? row with { RaftIndex = 10, RaftTerm = 2 } : row with { RaftIndex = 9000 }) with

@@ -38,9 +38,10 @@ public sealed partial class SafetyRulesTests
     [InlineData("SSS unreachable:2", "0", "ScheduleBackups Operate RotateCa Upgrade")]
     [InlineData("SSS unreachable:1 unreachable:2", "0", "Install ConfigureKubelet ScheduleBackups Operate RotateCa Upgrade")]
     [InlineData("NNN", "012", "ScheduleBackups Operate RotateCa Upgrade")]
-    [InlineData("NNN expired:0", "012", "ScheduleBackups Operate Upgrade")]
-    [InlineData("NNN half-expired:0", "012", "ScheduleBackups Operate RotateCa Upgrade")]
-    [InlineData("NNN foreign:2 expired:2", "01", "ScheduleBackups Operate RotateCa Upgrade")]
+    [InlineData("NNN expired:0 expired:1", "012", "ScheduleBackups Operate Upgrade")]
+    [InlineData("NNN expired:0", "012", "ScheduleBackups Operate RotateCa Upgrade")]
+    [InlineData("NNN half-expired:0 half-expired:1", "012", "ScheduleBackups Operate RotateCa Upgrade")]
+    [InlineData("NNN foreign:2 expired:1 expired:2", "01", "ScheduleBackups Operate RotateCa Upgrade")]
     [InlineData("NNN first-build no-ca wiped:0 wiped:1 wiped:2", "012", "ScheduleBackups Operate RotateCa Upgrade")]
     public void An_operation_is_ready_only_if_it_waits_for_no_member_and_misses_no_host(string state, string targets, string notReady)
     {

@@ -50,7 +50,7 @@ public sealed class CaRotatorTests
     [InlineData(EtcdCaRotationPhase.Reissue, false, true, false)]
     [InlineData(EtcdCaRotationPhase.TrustBoth, false, true, true)]
     public async Task A_run_restarts_the_API_servers_if_they_may_not_trust_the_CA_that_will_sign(
-        EtcdCaRotationPhase? begun, bool isOldCaExpired, bool isRollback, bool isRestarted)
+        EtcdCaRotationPhase? begun, bool wasLockedOut, bool isRollback, bool isRestarted)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         var server = new ApiServerHost(
@@ -59,7 +59,7 @@ public sealed class CaRotatorTests
         var state = new RotationState
         {
             Begun = begun,
-            IsOutgoingExpired = isOldCaExpired,
+            WasLockedOut = wasLockedOut,
             WasOldCaRemoved = isRollback && begun == EtcdCaRotationPhase.TrustBoth,
             ControlPlane = [new(new("cp0"), cluster.Member, server, null!, null!)],
         };

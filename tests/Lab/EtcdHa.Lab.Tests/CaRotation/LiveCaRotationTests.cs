@@ -54,7 +54,7 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
             .Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
 
         Assert.Equal(3, result.As<EtcdCaRotationResult>().Count());
-        Assert.Contains(result.Warnings, w => w.Contains("has expired", StringComparison.Ordinal));
+        Assert.Contains(result.Warnings, w => w.Contains("have expired", StringComparison.Ordinal));
         Assert.Equal("kept\nyes", Etcdctl.Run(hosts[0], topology, endpoint, "get kept"));
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }

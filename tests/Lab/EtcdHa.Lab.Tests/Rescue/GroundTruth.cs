@@ -38,7 +38,7 @@ internal sealed class GroundTruth(RescueCase row, RescueCluster cluster, Inciden
     {
         "None" or "MaintenanceIsFinished" or "OutageIsAcceptable" or "SnapshotIsOfThisCluster" or "RestoredClusterIsWanted" => true,
         "NotInstalled" or "MemberIsUnwanted" or "CauseRemains" or "RestoredClusterIsUnwanted" => false,
-        "IntactCopyIsTooOld" or "OlderBackupExists" => false,
+        "IntactCopyIsTooOld" or "OlderBackupExists" or "CaKeyIsLost" => false,
         "ObjectsAreReviewed" => true,
         "ProblemPersists" => hasWaited,
         "HostIsGone" => cluster.Dead.Count > 0 && HostsOf(step.LostMembers).All(cluster.Dead.Contains),

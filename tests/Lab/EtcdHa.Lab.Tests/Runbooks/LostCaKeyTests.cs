@@ -72,6 +72,57 @@ public sealed class LostCaKeyTests(OwnClusters clusters) : RunbookTest(clusters)
         }
     }
 
+    [LabFact]
+    public void Expired_certificates_are_replaced_by_the_rotation_that_the_status_advises_also_if_it_is_interrupted()
+    {
+        BuildByGuide();
+        using IDisposable apiServer = StartApiServer();
+        string oldCa = ControlPlane.Root("cat " + Ca);
+        ExpireCertificatesAndLoseCaKey();
+        Succeed($"Import-EtcdCluster ubuntu@{Members[1].Address} -Name prod | Export-EtcdTopology ./etcd.yaml");
+        Succeed($"Import-EtcdCluster ./etcd.yaml -AddControlPlane ubuntu@{ControlPlane.Address}");
+
+        string status = Succeed("$status = Get-EtcdCluster ./etcd.yaml; $status | Out-String").Text();
+        TestContext.Current.TestOutputHelper!.WriteLine(status);
+        Assert.Contains("Update-EtcdCertificateAuthority", status, StringComparison.Ordinal);
+        string advised = Succeed("($status.NextSteps | Where-Object Cmdlet -EQ Update-EtcdCertificateAuthority).Command").Text();
+        using (Firewall.DropBetweenHosts($"ip saddr {ControlPlane.Address} ip daddr {Members[2].Address} tcp dport 2379"))
+        {
+            ScriptResult stopped = Workstation.Session.Run(advised + " -Confirm:$false", OperatorFolder.Timeout);
+            TestContext.Current.TestOutputHelper.WriteLine(string.Join('\n', stopped.Errors));
+            Assert.NotEmpty(stopped.Errors);
+        }
+
+        RequireCluster(Members);
+        string manifest = ControlPlane.Root("cat /etc/kubernetes/manifests/kube-apiserver.yaml");
+        Succeed(advised + " -Confirm:$false");
+
+        Assert.NotEqual(manifest, ControlPlane.Root("cat /etc/kubernetes/manifests/kube-apiserver.yaml"));
+        RequireCluster(Members);
+        RequireApiServerUses(Members);
+        Assert.DoesNotContain(oldCa, RequireOneCa(Members), StringComparison.Ordinal);
+        Assert.Empty(Succeed("(Get-EtcdCluster ./etcd.yaml).Findings | Where-Object Id -Match 'Certificate|Rotation|Stale'").Output);
+    }
+
+    // The members restart, because open connections outlive their certificates.
+    private void ExpireCertificatesAndLoseCaKey()
+    {
+        string key = Members[0].Root($"cat {Pki}/etcd/ca.key; rm {Pki}/etcd/ca.key");
+        Parallel.ForEach(Members.Append(ControlPlane), host => host.Root($"""
+            cd {Pki}
+            echo '{key}' > /run/ca.key
+            for leaf in $(find . -name '*.crt' ! -name ca.crt); do
+                openssl x509 -in $leaf -CA {Ca} -CAkey /run/ca.key -days 0 -out /run/expired.crt
+                cat /run/expired.crt > $leaf
+            done
+            rm /run/ca.key
+            sleep 2
+            """));
+        Parallel.ForEach(Members, host => host.Root(
+            "cd /etc/kubernetes/manifests; mv etcd.yaml /root/; while pgrep -x etcd; do sleep 0.1; done; mv /root/etcd.yaml .; "
+            + "until pgrep -x etcd; do sleep 0.1; done"));
+    }
+
     private void LoseFirstHostAndImport()
     {
         MemberData.LoseHost(Members[0]);

@@ -106,7 +106,7 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
             "ChangeIsUnwanted" => Finding == "RestoreUnfinished",
             "RestoreIsWanted" => !LosesData && !Command.Contains("<snapshot>", StringComparison.Ordinal),
             "CauseRemains" or "RestoredClusterIsUnwanted" => false,
-            "IntactCopyIsTooOld" or "OlderBackupExists" => false,
+            "IntactCopyIsTooOld" or "OlderBackupExists" or "CaKeyIsLost" => false,
             "RestoredClusterIsWanted" or "ObjectsAreReviewed" => true,
             "MemberIsUnwanted" or "OutageIsAcceptable" or "" => false,
             _ => throw new NotSupportedException($"The sequences have no answer to the condition {condition}."),
