@@ -21,6 +21,15 @@ internal static class ExternalEndpoints
         ];
     }
 
+    /// <summary>Evaluates an entry of kubeadm's <c>httpEndpoints</c>, which can use the port in <c>--listen-client-http-urls</c>.</summary>
+    public static EtcdExternalEndpoint EvaluateHttp(EtcdExternalEndpoint row, ILookup<string, string> addresses)
+    {
+        EtcdExternalEndpoint found = Evaluate(row, addresses);
+        bool isHttpPort = found.State == EtcdExternalState.WrongPort
+            && MemberListener.Of(found.EndpointMember!, row.Topology).Any(l => l.Use == "HTTP" && l.Port == UrlOf(row.Endpoint)!.Port);
+        return found with { State = isHttpPort ? EtcdExternalState.Ok : found.State, Reason = "in etcd.external.httpEndpoints" };
+    }
+
     /// <summary>Returns the host in an endpoint URL, or null if the endpoint cannot be parsed.</summary>
     public static string? HostOf(string endpoint) => UrlOf(endpoint)?.IdnHost.Trim('[', ']');
 

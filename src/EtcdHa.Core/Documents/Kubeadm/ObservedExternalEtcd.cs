@@ -1,3 +1,4 @@
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Configuration.Yaml;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
@@ -11,6 +12,9 @@ internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
 
     /// <summary>What kubeadm would reject in the structure of the <c>etcd</c> section; null if nothing.</summary>
     public string? Mistake { get; init; }
+
+    /// <summary>The endpoints, followed by those that are only in <c>httpEndpoints</c>.</summary>
+    public IReadOnlyList<string> AllEndpoints { get; init; } = [];
 
     public string? CaFile { get; init; }
 
@@ -27,12 +31,21 @@ internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
         YamlTree? external = Field(etcd, "external");
         return new([.. ListsOf(external).Take(1).SelectMany(Values)])
         {
+            AllEndpoints = [.. ListsOf(external).SelectMany(Values).Distinct()],
             Mistake = FindMistake(etcd),
             CaFile = (Field(external, "caFile") as YamlScalar)?.Value,
             CertFile = (Field(external, "certFile") as YamlScalar)?.Value,
             KeyFile = (Field(external, "keyFile") as YamlScalar)?.Value,
         };
     }
+
+    /// <summary>Compares both lists with the members. <c>httpEndpoints</c> does not need to have every member.</summary>
+    /// <param name="addresses">The IP addresses of the host names in <see cref="AllEndpoints"/>.</param>
+    public IReadOnlyList<EtcdExternalEndpoint> Compare(EtcdExternalEndpoint row, ILookup<string, string> addresses) =>
+    [
+        .. ExternalEndpoints.Compare(row, Endpoints, addresses),
+        .. AllEndpoints.Except(Endpoints).Select(url => ExternalEndpoints.EvaluateHttp(row with { Endpoint = url }, addresses)),
+    ];
 
     /// <summary>Replaces the endpoints. Everything else is preserved byte for byte.</summary>
     /// <returns>The new text, or null if the text has no endpoints or does not list them one per line.</returns>

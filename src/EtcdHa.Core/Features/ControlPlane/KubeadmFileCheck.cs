@@ -51,8 +51,7 @@ internal sealed class KubeadmFileCheck(EtcdTopology topology, StagingFolder fold
     public async Task<IReadOnlyList<EtcdExternalEndpoint>> CheckOnWorkstationAsync(CancellationToken cancellationToken)
     {
         EtcdExternalEndpoint template = new() { Topology = topology, Source = EtcdExternalSource.KubeadmConfig, Endpoint = "" };
-        List<EtcdExternalEndpoint> rows =
-            [.. ExternalEndpoints.Compare(template, _external.Endpoints, await ResolveAsync(cancellationToken))];
+        List<EtcdExternalEndpoint> rows = [.. _external.Compare(template, await ResolveAsync(cancellationToken))];
         if (UnsetFields(host: null) is { Length: > 0 } unset)
         {
             rows.AddRange(unset);
@@ -100,7 +99,7 @@ internal sealed class KubeadmFileCheck(EtcdTopology topology, StagingFolder fold
     private async Task<ILookup<string, string>> ResolveAsync(CancellationToken cancellationToken)
     {
         List<(string Host, string Address)> found = [];
-        foreach (string host in _external.Endpoints.Select(ExternalEndpoints.HostOf).OfType<string>().Distinct())
+        foreach (string host in _external.AllEndpoints.Select(ExternalEndpoints.HostOf).OfType<string>().Distinct())
         {
             try
             {
