@@ -20,6 +20,8 @@ internal static class AccessFindings
     public static IEnumerable<Finding> OfAuthentication(ClusterFacts facts)
     {
         const string User = KubeadmCertificates.HealthcheckClientUser;
+
+        // With authentication, etcd's gateway refuses every client certificate that has a common name, so curl cannot replace etcdctl.
         string etcdctl = ShellSteps.Etcdctl(facts.Topology);
         string noPassword = ShellSteps.IsEtcdBefore(facts.Topology, new(3, 4)) ? "" : " --no-password";
 
@@ -33,7 +35,7 @@ internal static class AccessFindings
                 Proposals.Shell(
                     "Create the user if it does not exist, and give it the root role.", members: [],
                     ShellSteps.Step(
-                        "As etcd's root user, run:",
+                        "On a computer that has etcdctl, run as etcd's root user:",
                         new CommandLine($"{etcdctl} user add {User}{noPassword}", Effect.ChangesCluster),
                         new CommandLine($"{etcdctl} user grant-role {User} root", Effect.ChangesCluster)))));
     }

@@ -146,8 +146,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         IEnumerable<string> commands =
             from key in keys
             let request = $$"""{"key":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(key.Text))}}"}"""
-            select $"curl -fsS {ShellSteps.TlsOptions(facts.Topology, member)} -d {PosixShell.Quote(request)} "
-                + PosixShell.Word(member.ListenClientUrl(facts.Topology) + "/v3/kv/deleterange");
+            select ShellSteps.Request(facts.Topology, member, "kv/deleterange", request);
         return Proposals.Shell(Effect.DeletesKeys, "Delete the damaged values from etcd.", [member], commands).When(keys.Length > 0)
             .Discarding(
                 $"{string.Join(", ", keys.AsEnumerable())}, unless you have an older backup or the manifests", Questions.HasEarlierKeys);

@@ -85,7 +85,12 @@ internal static class ShellSteps
         => $"{Etcdctl(topology)} --endpoints {PosixShell.Word(member.ListenClientUrl(topology))} {TlsOptions(topology, member)}";
 
     public static Message RemoveMember(EtcdTopology topology, EtcdMember healthy, string id)
-        => Step(Effect.ChangesCluster, $"On {healthy}, run:", $"{Etcdctl(topology, healthy)} member remove {id}");
+    {
+        string command = topology.ManagedBy == EtcdManager.Systemd
+            ? $"{Etcdctl(topology, healthy)} member remove {id}"
+            : Request(topology, healthy, "cluster/member/remove", $$"""{"ID":"{{DecimalId(id)}}"}""");
+        return Step(Effect.ChangesCluster, $"On {healthy}, run:", command);
+    }
 
     /// <summary>Returns the command that sets a member's peer URL. It runs on the endpoint's host.</summary>
     /// <param name="id">Null if the operator must supply it.</param>
@@ -96,20 +101,32 @@ internal static class ShellSteps
             return $"{Etcdctl(topology, endpoint)} member update {id ?? "<member ID>"} --peer-urls {PosixShell.Word(peerUrl)}";
         }
 
-        // The host has no etcdctl, and root must not run the container's. etcd's JSON API takes the ID as a decimal number.
-        string number = id is null ? "<decimal member ID>" : Convert.ToUInt64(id, 16).ToString(CultureInfo.InvariantCulture);
-        string url = $"{endpoint.ListenClientUrl(topology)}/{(IsEtcdBefore(topology, new(3, 4)) ? "v3beta" : "v3")}/cluster/member/update";
-        string update = $$"""{"ID":"{{number}}","peerURLs":["{{peerUrl}}"]}""";
-        return $"curl -gfsS --noproxy '*' --retry 60 --retry-delay 2 --retry-connrefused {TlsOptions(topology, endpoint)} "
-            + $"-d {PosixShell.Word(update)} {PosixShell.Word(url)}";
+        // etcd may still be starting at its new address.
+        string update = $$"""{"ID":"{{(id is null ? "<decimal member ID>" : DecimalId(id))}}","peerURLs":["{{peerUrl}}"]}""";
+        return Request(topology, endpoint, "cluster/member/update", update, "--retry 60 --retry-delay 2 --retry-connrefused ");
+    }
+
+    /// <summary>
+    /// Returns the command that sends a request to etcd's JSON gateway from the endpoint's host. A host with a static pod has no etcdctl,
+    /// and root must not run the container's.
+    /// </summary>
+    public static string Request(EtcdTopology topology, EtcdMember endpoint, string method, string json, string curlOptions = "")
+    {
+        string url = $"{endpoint.ListenClientUrl(topology)}/{(IsEtcdBefore(topology, new(3, 4)) ? "v3beta" : "v3")}/{method}";
+
+        // curl -f hides etcd's error, and --fail-with-body needs curl 7.76. Only a successful response has a header field.
+        return $"curl -gsS --noproxy '*' {curlOptions}{TlsOptions(topology, endpoint)} -d {PosixShell.Word(json)} {PosixShell.Word(url)} "
+            + """| awk '{print} /"header"/{ok=1} END{exit !ok}'""";
     }
 
     /// <summary>False if the topology's etcd version is unknown.</summary>
     public static bool IsEtcdBefore(EtcdTopology topology, Version version)
         => EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is { } own && own < version;
 
-    /// <summary>Returns the TLS options of etcdctl or curl for a member's own host.</summary>
-    public static string TlsOptions(EtcdTopology topology, EtcdMember member)
+    private static string DecimalId(string id) => Convert.ToUInt64(id, 16).ToString(CultureInfo.InvariantCulture);
+
+    // etcdctl and curl have the same names for these options.
+    private static string TlsOptions(EtcdTopology topology, EtcdMember member)
     {
         return $"--cacert {PathOf(KubeadmCertificates.CaCertificateFile)} "
             + $"--cert {PathOf(KubeadmCertificates.PeerName + ".crt")} --key {PathOf(KubeadmCertificates.PeerName + ".key")}";

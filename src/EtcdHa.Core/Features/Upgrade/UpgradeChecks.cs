@@ -160,7 +160,8 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
                     UpgradeCheckKind.Authentication,
                     "authentication is enabled, but a cluster that mixes etcd 3.4 and 3.5 does not support authentication",
                     EtcdCheckSeverity.Error,
-                    "Run 'etcdctl auth disable' first. When all members run the new version, run 'etcdctl auth enable'.")
+                    "On a computer that has etcdctl, run 'etcdctl auth disable' first. "
+                        + "When all members run the new version, run 'etcdctl auth enable'.")
                 : Row(UpgradeCheckKind.Authentication, "authentication is disabled")));
         }
 

@@ -49,7 +49,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
             "Get-EtcdCluster" => Cure(Trouble.Slow, Pod.Running, [.. model.Indexes]),
             "" when Says(action, "/restore/mark") => EndRestore(action),
             "" when Says(action, "Before any other member starts") => StopEmptyVoter(Indexes(action.Members)),
-            "" when model.IsStacked && Says(action, "sudo ") && !Says(action, " member remove ") => OnNodes(action),
+            "" when model.IsStacked && Says(action, "sudo ") && !Says(action, "/member/remove") => OnNodes(action),
             "" when model.IsStacked && Says(action, "-Address") => RestoreOnNewHosts(),
             "" => Manual(finding, action, hostsReturn),
             "Import-EtcdCluster" => Refresh(),
@@ -128,7 +128,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
             return null;
         }
 
-        // With a quorum, the operator runs etcdctl member remove. Otherwise the operator provides new hosts.
+        // With a quorum, the operator removes the member. Otherwise the operator provides new hosts.
         Require(!model.IsStacked || model.Live is not null, "a node cannot join a stacked cluster that has no quorum");
         return model.Live == Data.Own
             ? model.With(members, h => h with { Role = Role.Removed })

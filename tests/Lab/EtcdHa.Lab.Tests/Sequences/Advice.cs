@@ -60,7 +60,7 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
             string[] lines = [.. ShellAdvice.CommandsIn(Evidence).Select(ShellAdvice.WithoutKubeadm)];
             bool needsKubernetes = lines.Any(
                 line => line.Contains("kubeadm ", StringComparison.Ordinal) || line.Contains("kubectl ", StringComparison.Ordinal));
-            bool isForOtherHost = Evidence.Contains(" member remove ", StringComparison.Ordinal);
+            bool isForOtherHost = Evidence.Replace('/', ' ').Contains(" member remove ", StringComparison.Ordinal);
             return needsKubernetes || isForOtherHost || Targets.Count == 0 ? [] : lines;
         }
     }
