@@ -35,6 +35,10 @@ internal sealed record HostEtcd(
     public static HostQuery<string?> StoppedQuery { get; }
         = ManifestQuery with { Read = answer => answer.Files[ManifestFile] is null ? answer.Files[StoppedFile] : null };
 
+    /// <summary>The query for the member's manifest, also if the member is stopped.</summary>
+    public static HostQuery<string?> AnyManifestQuery { get; }
+        = ManifestQuery with { Read = answer => answer.Files[ManifestFile] ?? answer.Files[StoppedFile] };
+
     /// <summary>
     /// The manifest that Stop-EtcdMember moved aside, and that Start-EtcdMember moves back; null if the member is not stopped.
     /// </summary>

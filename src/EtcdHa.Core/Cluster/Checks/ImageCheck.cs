@@ -1,5 +1,5 @@
-using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Transport.Shell;
@@ -26,7 +26,7 @@ internal static class ImageCheck
             return "";
         }
 
-        string script = CheckFunctions.Connect + Script(tool, EtcdImage.For(subject.Topology));
+        string script = CheckFunctions.Connect + Script(tool, ImageOf(subject, inspection));
         return SandboxImage(subject, found.Runtime) is { } sandbox
             ? $"{script}{{\n{Script(tool, sandbox)}}} | sed 's/^/{Sandbox}/'\n"
             : script;
@@ -35,7 +35,7 @@ internal static class ImageCheck
     public static CheckResult Evaluate(CheckSubject subject, HostAnswer inspection, RemoteAnswer answer)
     {
         (ImageTool? tool, _, EtcdHostException? failure) = ToolOf(subject, inspection);
-        string image = EtcdImage.For(subject.Topology);
+        string image = ImageOf(subject, inspection);
         if (failure is { Id: EtcdError.ImageToolNotFound })
         {
             return CheckResult.Of(Kind, failure, subject.HostName) with { Severity = EtcdCheckSeverity.Warning, Target = image };
@@ -58,6 +58,9 @@ internal static class ImageCheck
         string remedy = $"configure the runtime to use a reachable registry ({runtime.SandboxSetting}) and restart the runtime";
         return [Evaluate(EtcdHostCheckKind.SandboxImage, tool, image, answer, Sandbox, remedy) with { Target = image }];
     }
+
+    private static string ImageOf(CheckSubject subject, HostAnswer inspection)
+        => EtcdManifest.ImageOf(subject.Topology, inspection.Of(HostEtcd.AnyManifestQuery));
 
     private static string? SandboxImage(CheckSubject subject, ObservedRuntime? runtime)
         => runtime is null ? null : ImagePuller.SandboxImage(runtime, subject.Topology);
@@ -114,12 +117,13 @@ internal static class ImageCheck
     /// <summary>Changes a host's result to a warning if its digest of the etcd image differs from the most common one.</summary>
     public static IReadOnlyList<CheckResult?> WarnOnDigestMismatch(IReadOnlyList<CheckResult?> results)
     {
-        string? common = results.Select(r => r?.Value as string).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
-        return [.. results.Select(r => r?.Value is string id && id != common
+        ILookup<string?, string> digests = results.Where(r => r?.Value is string).ToLookup(r => (string?)r!.Target, r => (string)r!.Value!);
+        string Common(CheckResult result) => digests[result.Target].GroupBy(id => id).MaxBy(g => g.Count())!.Key;
+        return [.. results.Select(r => r?.Value is string id && id != Common(r)
             ? r with
             {
                 Severity = EtcdCheckSeverity.Warning,
-                Finding = $"{r.Finding}, but the image digest is {id} on this host and {common} on other hosts",
+                Finding = $"{r.Finding}, but the image digest is {id} on this host and {Common(r)} on other hosts",
                 Remedy = "Remove the image on this host and run Install-EtcdImage. Digests differ if the image tag was overwritten in "
                     + "the registry, or if the hosts use different registries.",
             }

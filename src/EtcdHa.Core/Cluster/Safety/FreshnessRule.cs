@@ -1,6 +1,7 @@
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.Certificates;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
@@ -229,10 +230,10 @@ internal static class FreshnessRule
             return null;
         }
 
-        // A restore does not write the topology's version to a stacked node that has a manifest, or whose manifest it has moved away.
-        bool keepsImages = request.Operation is Restore && facts.Topology.ManagedBy == EtcdManager.Kubeadm
-            && facts.Hosts.Where(h => request.IsTarget(h.Member)).All(h => h.Etcd.ManifestVersion is not null || h.Restore is not null);
-        if (keepsImages)
+        // A stacked node does not get the topology's version if it has a manifest, or if an interrupted attempt has moved that away.
+        bool HasManifest(HostFacts host) => host.Etcd.ManifestVersion is not null || host is not { Restore: null, Operations: [] };
+        bool keepsImages = request.Operation is Restore or RepairMember && EtcdManifest.KeepsImages(facts.Topology);
+        if (keepsImages && facts.Hosts.Where(h => request.IsTarget(h.Member)).All(HasManifest))
         {
             return null;
         }

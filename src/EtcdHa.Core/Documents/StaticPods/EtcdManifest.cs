@@ -25,15 +25,19 @@ internal static class EtcdManifest
     public static EtcdPodSpec SpecOf(EtcdTopology topology, EtcdMember member) => EtcdPodSpec.Of(KubeadmEtcdConfig.Of(topology, member));
 
     /// <summary>
-    /// Returns the image that a member runs after a restore or a repair. A stacked node keeps the image in its manifest, because kubeadm
+    /// Returns the image that a member runs after a command. A stacked node always keeps the image in its manifest, because kubeadm
     /// upgrade does not update the topology.
     /// </summary>
     /// <param name="manifest">The manifest on the member's host; null if there is none.</param>
-    public static string ImageOf(EtcdTopology topology, string? manifest)
+    /// <param name="isUnchanged">Whether the command writes no manifest, so that any member keeps its image.</param>
+    public static string ImageOf(EtcdTopology topology, string? manifest, bool isUnchanged = false)
     {
-        bool keepsImage = topology.ManagedBy == EtcdManager.Kubeadm && manifest is not null;
-        return (keepsImage ? ManifestDifference.ImageOf(manifest!) : null) ?? EtcdImage.For(topology);
+        bool keepsImage = isUnchanged || KeepsImages(topology);
+        return (keepsImage ? ManifestDifference.ImageOf(manifest ?? "") : null) ?? EtcdImage.For(topology);
     }
+
+    /// <summary>Checks whether the image in a host's manifest takes precedence over the topology's.</summary>
+    public static bool KeepsImages(EtcdTopology topology) => topology.ManagedBy == EtcdManager.Kubeadm;
 
     /// <summary>Checks whether a manifest outside the kubelet's folder is as new as the topology. It survives kubeadm upgrade.</summary>
     public static bool IsCurrent(EtcdTopology topology, string manifest)
@@ -41,7 +45,7 @@ internal static class EtcdManifest
         string image = ManifestDifference.ImageOf(manifest) ?? "";
         string known = EtcdImage.For(topology);
         bool isNewer = EtcdImage.VersionIn(known) is { } version && EtcdImage.VersionIn(image) > version;
-        return EtcdImage.AreSame(image, known) || (isNewer && topology.ManagedBy == EtcdManager.Kubeadm);
+        return EtcdImage.AreSame(image, known) || (isNewer && KeepsImages(topology));
     }
 
     /// <summary>Returns the user that a member's etcd runs as. It is root unless a patch changes it.</summary>

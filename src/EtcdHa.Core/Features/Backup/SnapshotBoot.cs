@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
@@ -45,7 +44,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         // could start a process with etcd's command line or port.
         EtcdProcess own = etcd.All.FirstOrDefault(p => p.HoldsData)
             ?? throw NotBooted("the snapshot test uses the binaries of the member's etcd process, but etcd is not running on the host");
-        string image = ManifestDifference.ImageOf(etcd.Manifest ?? "") ?? EtcdImage.For(topology);
+        string image = EtcdManifest.ImageOf(topology, etcd.Manifest, isUnchanged: true);
         EtcdTools tools = topology.ManagedBy == EtcdManager.Systemd && etcd.Manifest is null
             ? await EtcdTools.FindOnHostAsync(session, member, "snapshot restore", cancellationToken)
             : await EtcdTools.FindAsync(session, member, image, "snapshot restore", cancellationToken);

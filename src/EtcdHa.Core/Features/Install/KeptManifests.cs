@@ -55,7 +55,7 @@ internal static class KeptManifests
     {
         HostSession session = await context.Hosts.OpenAsync(after, cancellationToken);
         HostAnswer answer = await session.QueryAsync([HostEtcd.ManifestQuery, LastMovedAside], cancellationToken);
-        string? current = answer.Of(HostEtcd.ManifestQuery) ?? answer.Of(HostEtcd.StoppedQuery);
+        string? current = answer.Of(HostEtcd.AnyManifestQuery);
         string? text = current ?? answer.Of(LastMovedAside);
         if (EtcdPod.Parse(text) is not { } pod)
         {

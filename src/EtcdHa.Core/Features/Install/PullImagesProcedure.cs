@@ -1,4 +1,5 @@
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
@@ -9,12 +10,14 @@ namespace EtcdHa.Core.Features.Install;
 /// <param name="timeout">The timeout for one pull.</param>
 internal sealed class PullImagesProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, TimeSpan timeout) : Procedure(context)
 {
+    private string ImageText => EtcdManifest.KeepsImages(Topology) ? "the image in etcd's manifest" : EtcdImage.For(Topology);
+
     public override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken) => Task.FromResult(
         new ProcedurePlan("Pull the etcd image. Hosts that are already up to date are not changed",
         [
             new("pull-images", "Pull the etcd image")
             {
-                Pending = Change.On(members, $"pull {EtcdImage.For(Topology)} and the sandbox image"),
+                Pending = Change.On(members, $"pull {ImageText} and the sandbox image"),
                 Apply = PullAsync,
                 ContinuesWithoutFailedHosts = true,
             },
@@ -34,7 +37,12 @@ internal sealed class PullImagesProcedure(ClusterContext context, IReadOnlyList<
 
     private async Task<EtcdHostImage> PullAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
-        Context.Events.Progress(target.Member, $"Pulling {EtcdImage.For(Topology)}");
+        if (await session.QueryAsync(HostEtcd.AnyManifestQuery, cancellationToken) is { } manifest)
+        {
+            target = target with { Kept = new(manifest, ManifestChange.Identity) };
+        }
+
+        Context.Events.Progress(target.Member, $"Pulling {target.Image}");
         EtcdHostImage image = await ImagePuller.PullAsync(session, target, timeout, Context.Log, cancellationToken);
         await session.CleanUpInterruptedRunAsync(cancellationToken);
         return image;

@@ -388,7 +388,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         // The member starts without a manifest or data, so the rule compares only its etcd version with those of the running members.
         var absent = new HostEtcd([], [], IsKubeletRunning: true, Manifest: null, new DataOwnership(EtcdDataOwner.None, ""));
         ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
-        if (RestartRule.Refusal(context.Hosts.NameOf(Member), Member, EtcdManifest.Write(Topology, Member), absent, view) is { } refusal)
+        if (RestartRule.Refusal(context.Hosts.NameOf(Member), Member, _request.Target(Member).Manifest, absent, view) is { } refusal)
         {
             throw refusal;
         }

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
@@ -33,6 +32,5 @@ internal static class OfflineDefragmentation
     /// <exception cref="EtcdHostException"><c>EtcdToolUnavailable</c>.</exception>
     public static Task<EtcdTools> FindToolsAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, string manifest, CancellationToken cancellationToken)
-        => EtcdTools.FindAsync(
-            session, member, ManifestDifference.ImageOf(manifest) ?? EtcdImage.For(topology), "defrag", cancellationToken);
+        => EtcdTools.FindAsync(session, member, EtcdManifest.ImageOf(topology, manifest, isUnchanged: true), "defrag", cancellationToken);
 }

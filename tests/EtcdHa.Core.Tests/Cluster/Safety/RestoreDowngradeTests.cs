@@ -46,6 +46,23 @@ public sealed class RestoreDowngradeTests
         Assert.Null(FreshnessRule.OfContent(facts, request));
     }
 
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, "LocalStateStale")]
+    public void A_topology_from_before_kubeadm_upgrade_refuses_a_repair_only_if_the_node_has_no_manifest(bool hasManifest, string? error)
+    {
+        ClusterFacts facts = Casebook.Stacked(ModelHost.Healthy, ModelHost.Healthy, Exited);
+        EtcdMember member = facts.Topology.Members[2];
+        facts = facts.WithHosts(host => host with
+        {
+            Etcd = hasManifest || host.Member != member
+                ? FactEdits.WithManifest(host.Etcd, "3.5.16-0", "3.6.5-0")
+                : host.Etcd with { Manifest = null },
+        });
+
+        Assert.Equal(error, FreshnessRule.OfContent(facts, new RepairMemberRequest(member, member))?.ErrorId);
+    }
+
     [Fact]
     public void The_version_of_the_data_is_read_from_a_database()
     {

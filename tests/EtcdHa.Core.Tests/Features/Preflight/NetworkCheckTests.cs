@@ -1,5 +1,6 @@
 using System.Net;
 using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
@@ -119,6 +120,30 @@ public sealed class NetworkCheckTests
             Answer("reach|infra1:2380|124|"), members[0], [new(members[1], 2380, true), new(members[2], 2380, true)])];
         Wording.Approve(results[0].Remedy.ToString());
         ApproveFinding(EtcdCheckSeverity.Warning, Line(results[1]));
+    }
+
+    [Theory]
+    [InlineData(EtcdManager.Kubeadm, "3.6.5-0")]
+    [InlineData(EtcdManager.EtcdHa, "3.5.24-0")]
+    public void The_image_in_the_manifest_is_checked_only_on_a_stacked_node(EtcdManager manager, string tag)
+    {
+        CheckSubject subject = Subject(change: t => t with { ImageTag = "3.5.24-0", ManagedBy = manager });
+        string manifest = EtcdManifest.Write(subject.Topology with { ImageTag = "3.6.5-0" }, subject.Member);
+        HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock");
+        facts = facts with { Files = facts.Files.ToDictionary(file => file.Key, _ => (string?)manifest) };
+
+        Assert.Contains("/etcd:" + tag, ImageCheck.Script(subject, facts), StringComparison.Ordinal);
+        Assert.EndsWith("/etcd:" + tag, ImageCheck.Evaluate(subject, facts, Answer("image|")).Target, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_digests_of_different_images_are_not_compared()
+    {
+        CheckResult?[] results = [Image("etcd:3.5.24-0", "a"), Image("etcd:3.5.24-0", "a"), Image("etcd:3.6.5-0", "b")];
+
+        Assert.Equal(results, ImageCheck.WarnOnDigestMismatch(results));
+
+        static CheckResult Image(string name, string id) => CheckResult.Pass(EtcdHostCheckKind.Image, "x", id) with { Target = name };
     }
 
     [Fact]
