@@ -146,6 +146,28 @@ public sealed class StackedRescueTests(OwnClusters clusters)
             .Select(step => step.Command).Except(followed).FirstOrDefault(text => text.Length > 0);
     }
 
+    [LabFact]
+    public void With_a_topology_from_before_kubeadm_upgrade_a_node_is_checked_and_repaired_with_its_own_image()
+    {
+        const string ReadImage = $"sed -n 's/^ *image: //p' {MemberData.Manifest}";
+        string root = clusters.Reset();
+        using var nodes = new StackedNodes(root);
+        using var folder = OperatorFolder.Import(root + "/operator", "");
+        string image = nodes.Hosts[2].Root(ReadImage);
+        string[] lines = [.. File.ReadLines(folder.TopologyFile).Where(line => !line.StartsWith("imageTag:", StringComparison.Ordinal))];
+        File.WriteAllLines(folder.TopologyFile, [.. lines, "imageTag: 3.4.37-0"]);
+
+        const string CheckImage = "(T | Test-EtcdHost -Member infra2 -SkipDiskLatency -Detailed | Where-Object Check -eq Image).Target";
+        Assert.Equal([image], folder.Succeed(CheckImage).As<string>());
+        Assert.Equal([image], folder.Succeed("(T | Install-EtcdImage -Member infra2).Image").As<string>());
+        folder.Succeed("T | Move-EtcdLeader -To infra0");
+        MemberData.LoseData(nodes.Hosts[2]);
+        folder.Succeed("T | Repair-EtcdMember -Member infra2");
+
+        Assert.Equal(image, nodes.Hosts[2].Root(ReadImage));
+        Assert.Equal([true, true, true], folder.Succeed("(T | Test-EtcdClusterHealth -Wait).Healthy").As<bool>());
+    }
+
     private static OperatorFolder ImportAndBackUp(string root, string options = "")
     {
         var folder = OperatorFolder.Import(root + "/operator", options);
