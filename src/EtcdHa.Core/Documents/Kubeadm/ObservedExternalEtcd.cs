@@ -14,7 +14,7 @@ internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
     public string? Mistake { get; init; }
 
     /// <summary>The endpoints, followed by those that are only in <c>httpEndpoints</c>.</summary>
-    public IReadOnlyList<string> AllEndpoints { get; init; } = [];
+    public IReadOnlyList<string> AllEndpoints { get; init; } = Endpoints;
 
     public string? CaFile { get; init; }
 

@@ -72,10 +72,11 @@ internal sealed record ControlPlaneHost(
     public async Task<List<EtcdExternalEndpoint>> CompareEndpointsAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         IReadOnlyList<string> urls = ApiServer.RequireManifest().Servers;
-        List<EtcdExternalEndpoint> rows = [.. await Endpoints.CompareAsync(topology, EtcdExternalSource.Manifest, urls, cancellationToken)];
+        List<EtcdExternalEndpoint> rows =
+            [.. await Endpoints.CompareAsync(topology, EtcdExternalSource.Manifest, new(urls), cancellationToken)];
         foreach (ApiServerProcess process in ApiServer.Found.Processes.Where(process => !process.Servers.SequenceEqual(urls)))
         {
-            rows.AddRange(await Endpoints.CompareAsync(topology, EtcdExternalSource.Process, process.Servers, cancellationToken));
+            rows.AddRange(await Endpoints.CompareAsync(topology, EtcdExternalSource.Process, new(process.Servers), cancellationToken));
         }
 
         return rows;

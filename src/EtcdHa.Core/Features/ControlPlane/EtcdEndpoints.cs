@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
@@ -40,7 +41,7 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
         }
 
         IReadOnlyList<EtcdExternalEndpoint> rows =
-            await CompareWithMembersAsync(topology, EtcdExternalSource.Manifest, urls, cancellationToken);
+            await CompareWithMembersAsync(topology, EtcdExternalSource.Manifest, new(urls), cancellationToken);
         return [.. urls.Zip(rows, (url, row) => new ApiServerEndpoint(url, row.State == EtcdExternalState.Ok ? row.EndpointMember : null))];
 
         bool IsAt(EtcdMember member, string url)
@@ -114,12 +115,12 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
     /// Returns one row for each endpoint, and then one for each missing member. Beside only load balancers, no member is missing.
     /// </summary>
     public async Task<IEnumerable<EtcdExternalEndpoint>> CompareAsync(
-        EtcdTopology topology, EtcdExternalSource source, IReadOnlyList<string> urls, CancellationToken cancellationToken)
+        EtcdTopology topology, EtcdExternalSource source, ObservedExternalEtcd etcd, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdExternalEndpoint> rows = await CompareWithMembersAsync(topology, source, urls, cancellationToken);
-        HashSet<string> balancers =
-            [.. (await IdentifyAsync(topology, urls, cancellationToken)).Where(one => one.IsLoadBalancer).Select(one => one.Url)];
-        bool hasOnlyBalancers = urls.Count > 0 && balancers.IsSupersetOf(urls);
+        IReadOnlyList<EtcdExternalEndpoint> rows = await CompareWithMembersAsync(topology, source, etcd, cancellationToken);
+        ApiServerEndpoint[] found = await IdentifyAsync(topology, etcd.AllEndpoints, cancellationToken);
+        HashSet<string> balancers = [.. found.Where(endpoint => endpoint.IsLoadBalancer).Select(endpoint => endpoint.Url)];
+        bool hasOnlyBalancers = etcd.Endpoints.Count > 0 && balancers.IsSupersetOf(etcd.Endpoints);
         return from row in rows
                where !hasOnlyBalancers || row.State != EtcdExternalState.Missing
                select balancers.Contains(row.Endpoint) ? row with { State = EtcdExternalState.Ok, EndpointMember = null, Reason =
@@ -150,15 +151,15 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
     }
 
     private async Task<IReadOnlyList<EtcdExternalEndpoint>> CompareWithMembersAsync(
-        EtcdTopology topology, EtcdExternalSource source, IReadOnlyList<string> urls, CancellationToken cancellationToken)
+        EtcdTopology topology, EtcdExternalSource source, ObservedExternalEtcd etcd, CancellationToken cancellationToken)
     {
-        IEnumerable<string> hosts = urls.Select(ExternalEndpoints.HostOf).OfType<string>().Distinct();
+        IEnumerable<string> hosts = etcd.AllEndpoints.Select(ExternalEndpoints.HostOf).OfType<string>().Distinct();
         string script = ResolveFunctions
             + string.Concat(topology.Members.Select(member => $"own {PosixShell.Quote(member.Address)}\n"))
             + string.Concat(hosts.Select(host => $"addresses_of {PosixShell.Quote(host)}\n"));
         var query = new HostQuery<ILookup<string, string>>(script, answer => answer.Rows("address", 2).ToLookup(a => a[0], a => a[1]));
         EtcdExternalEndpoint template = new() { Topology = topology, HostName = session.HostName, Source = source, Endpoint = "" };
-        return ExternalEndpoints.Compare(template, urls, await session.QueryAsync(query, cancellationToken));
+        return etcd.Compare(template, await session.QueryAsync(query, cancellationToken));
     }
 
     private async Task<EtcdEndpointHealth[]> FindRunningMembersAsync(EtcdTopology topology, CancellationToken cancellationToken)

@@ -132,8 +132,8 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
                 // All control plane hosts share one kubeadm configuration, so report it only once.
                 if (kubeadm is not null && Interlocked.Exchange(ref kubeadmInspected, 1) == 0)
                 {
-                    IReadOnlyList<string> urls = ObservedExternalEtcd.Read(kubeadm, file?.Source ?? KubeadmConfigMap.Name).Endpoints;
-                    rows.AddRange(await opened.Endpoints.CompareAsync(topology, EtcdExternalSource.KubeadmConfig, urls, token));
+                    ObservedExternalEtcd etcd = ObservedExternalEtcd.Read(kubeadm, file?.Source ?? KubeadmConfigMap.Name);
+                    rows.AddRange(await opened.Endpoints.CompareAsync(topology, EtcdExternalSource.KubeadmConfig, etcd, token));
                 }
 
                 Interlocked.Increment(ref inspectedHosts);

@@ -1,7 +1,9 @@
+using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Documents.StaticPods;
+using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Features.ControlPlane;
@@ -25,6 +27,27 @@ public sealed class EtcdEndpointsTests
         Assert.Equal(
             [("infra0", EtcdExternalState.Ok), ("infra1", EtcdExternalState.Ok), ("infra2", EtcdExternalState.Missing)],
             rows.Where(r => r.Source == EtcdExternalSource.Manifest).Select(r => (r.EndpointMember!.Name, r.State)));
+    }
+
+    [Fact]
+    public async Task No_member_is_missing_beside_a_load_balancer_but_a_wrong_HTTP_endpoint_is_found()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        FakeHealth cluster = new()
+        {
+            EditRow = row => row with { ClusterId = "a1", HasQuorum = true },
+            ClusterAt = address => address == "10.0.0.99" ? "a1" : null,
+        };
+        ControlPlaneHost inspected = await TestControlPlane.InspectAsync(host, cluster);
+        ObservedExternalEtcd etcd = new(["https://10.0.0.99:2379"])
+        {
+            AllEndpoints = ["https://10.0.0.99:2379", "https://10.0.0.6:2379", "https://10.9.9.9:2379"],
+        };
+
+        IEnumerable<EtcdExternalEndpoint> rows = await inspected.Endpoints.CompareAsync(
+            Make.Topology(), EtcdExternalSource.KubeadmConfig, etcd, TestContext.Current.CancellationToken);
+
+        Assert.Equal([EtcdExternalState.Ok, EtcdExternalState.Ok, EtcdExternalState.NotMember], rows.Select(row => row.State));
     }
 
     [Fact]
