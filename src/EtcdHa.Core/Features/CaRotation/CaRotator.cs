@@ -205,6 +205,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         foreach (ControlPlaneHost host in state.ControlPlane)
         {
             await RequireKnownCasAsync(host, cancellationToken);
+            await host.RequireOwnAsync(context.Topology, cancellationToken);
             await host.Client.ReplaceCaAsync(host.Member, requirement, cancellationToken);
         }
     }

@@ -72,7 +72,7 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
         IReadOnlyList<ControlPlaneHost> hosts = (await _controlPlane.InspectAsync(cancellationToken)).RequireAll();
         foreach (ControlPlaneHost host in hosts)
         {
-            await host.RefuseOtherClusterAsync(context.Topology, cancellationToken);
+            await host.RequireOwnIfRunningAsync(context.Topology, cancellationToken);
             await host.Client.ObserveAsync(cancellationToken, mustBeOurs: true);
         }
 

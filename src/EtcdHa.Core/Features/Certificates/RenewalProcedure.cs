@@ -147,7 +147,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         {
             try
             {
-                await host.RefuseOtherClusterAsync(_desired, cancellationToken);
+                await host.RequireOwnIfRunningAsync(_desired, cancellationToken);
                 await host.Client.ObserveAsync(cancellationToken);
                 if (_request.Within is not { } within || host.Client.IsDue(within))
                 {
@@ -188,10 +188,13 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
     // A failure on one host does not stop the others.
     private async Task RenewControlPlaneAsync(IEnumerable<ControlPlaneHost> hosts, CancellationToken cancellationToken)
     {
+        // The workstation's client certificate may have expired too, and it is needed to identify a load balancer.
+        Context.Etcd.ReloadCredentials();
         foreach (ControlPlaneHost host in hosts)
         {
             await HostWork.TryAsync(host.Member, Context.Events.HostFailed, async (member, token) =>
             {
+                await host.RequireOwnAsync(_desired, token);
                 (EtcdCertificateRenewal renewed, IReadOnlyList<EtcdEndpointHealth> answers) = await host.Client.RenewAsync(member, token);
                 Context.Events.Detail(renewed);
                 foreach (EtcdEndpointHealth answer in answers)

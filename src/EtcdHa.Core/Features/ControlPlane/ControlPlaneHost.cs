@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.ControlPlane;
@@ -83,18 +84,30 @@ internal sealed record ControlPlaneHost(
     }
 
     /// <summary>
-    /// Throws if the API server's endpoints do not lead to the running cluster, as when a copy of a cluster still lists the original's
-    /// control plane. Without a quorum, the host is accepted, because the certificates that are about to be replaced may be the cause.
+    /// Throws unless the API server is known to use the cluster. A copy of a cluster may still list the original's control plane, so call
+    /// this just before a change of the host's certificates. A host without an API server passes.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ControlPlaneOfOtherCluster</c>.</exception>
-    public async Task RefuseOtherClusterAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    public async Task RequireOwnAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         string[] urls = [.. ApiServer.Found.Servers, .. ApiServer.Found.Manifest?.OverrideServers ?? []];
         ApiServerEndpoint[] endpoints = await Endpoints.WaitForIdentityAsync(topology, urls, cancellationToken);
-        bool wasProbed = endpoints.Any(endpoint => endpoint.Error is not null || endpoint.IsOfCluster is not null);
-        if (wasProbed && ApiServerEndpoint.UseOf(endpoints) != EtcdUse.ThisCluster)
+        if (ApiServer.Exists && ApiServerEndpoint.UseOf(endpoints) != EtcdUse.ThisCluster)
         {
-            throw new EtcdHostException(EtcdError.ControlPlaneOfOtherCluster, Name, string.Join(", ", urls), topology) { Subject = Name };
+            string used = urls.Length == 0 ? "unknown endpoints" : string.Join(", ", urls);
+            throw new EtcdHostException(EtcdError.ControlPlaneOfOtherCluster, Name, used, topology) { Subject = Name };
+        }
+    }
+
+    /// <summary>
+    /// Runs <see cref="RequireOwnAsync"/> before a plan, unless the cluster is down. The command may bring the cluster back.
+    /// </summary>
+    public async Task RequireOwnIfRunningAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        bool namesMember = ApiServer.Found.Servers.Intersect(topology.ClientUrls()).Any();
+        if (!namesMember && (await Endpoints.FindRunningMembersAsync(topology, cancellationToken)).Length > 0)
+        {
+            await RequireOwnAsync(topology, cancellationToken);
         }
     }
 

@@ -123,8 +123,13 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
         bool hasOnlyBalancers = etcd.Endpoints.Count > 0 && balancers.IsSupersetOf(etcd.Endpoints);
         return from row in rows
                where !hasOnlyBalancers || row.State != EtcdExternalState.Missing
-               select balancers.Contains(row.Endpoint) ? row with { State = EtcdExternalState.Ok, EndpointMember = null, Reason =
-                   null } : row;
+               select balancers.Contains(row.Endpoint) ? row with
+               {
+                   State = EtcdExternalState.Ok,
+                   EndpointMember = null,
+                   Reason =
+                   null
+               } : row;
     }
 
     /// <summary>
@@ -150,19 +155,8 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
         };
     }
 
-    private async Task<IReadOnlyList<EtcdExternalEndpoint>> CompareWithMembersAsync(
-        EtcdTopology topology, EtcdExternalSource source, ObservedExternalEtcd etcd, CancellationToken cancellationToken)
-    {
-        IEnumerable<string> hosts = etcd.AllEndpoints.Select(ExternalEndpoints.HostOf).OfType<string>().Distinct();
-        string script = ResolveFunctions
-            + string.Concat(topology.Members.Select(member => $"own {PosixShell.Quote(member.Address)}\n"))
-            + string.Concat(hosts.Select(host => $"addresses_of {PosixShell.Quote(host)}\n"));
-        var query = new HostQuery<ILookup<string, string>>(script, answer => answer.Rows("address", 2).ToLookup(a => a[0], a => a[1]));
-        EtcdExternalEndpoint template = new() { Topology = topology, HostName = session.HostName, Source = source, Endpoint = "" };
-        return etcd.Compare(template, await session.QueryAsync(query, cancellationToken));
-    }
-
-    private async Task<EtcdEndpointHealth[]> FindRunningMembersAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    /// <summary>Returns the members that have a quorum.</summary>
+    public async Task<EtcdEndpointHealth[]> FindRunningMembersAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         try
         {
@@ -174,5 +168,17 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
             // A restore on new hosts has no client certificate before it has issued one.
             return [];
         }
+    }
+
+    private async Task<IReadOnlyList<EtcdExternalEndpoint>> CompareWithMembersAsync(
+        EtcdTopology topology, EtcdExternalSource source, ObservedExternalEtcd etcd, CancellationToken cancellationToken)
+    {
+        IEnumerable<string> hosts = etcd.AllEndpoints.Select(ExternalEndpoints.HostOf).OfType<string>().Distinct();
+        string script = ResolveFunctions
+            + string.Concat(topology.Members.Select(member => $"own {PosixShell.Quote(member.Address)}\n"))
+            + string.Concat(hosts.Select(host => $"addresses_of {PosixShell.Quote(host)}\n"));
+        var query = new HostQuery<ILookup<string, string>>(script, answer => answer.Rows("address", 2).ToLookup(a => a[0], a => a[1]));
+        EtcdExternalEndpoint template = new() { Topology = topology, HostName = session.HostName, Source = source, Endpoint = "" };
+        return etcd.Compare(template, await session.QueryAsync(query, cancellationToken));
     }
 }

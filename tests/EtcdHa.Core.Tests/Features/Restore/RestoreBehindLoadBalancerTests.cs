@@ -101,20 +101,22 @@ public sealed class RestoreBehindLoadBalancerTests
     }
 
     [Theory]
-    [InlineData(true, "b2", "ControlPlaneOfOtherCluster")]
-    [InlineData(true, null, "ControlPlaneOfOtherCluster")]
-    [InlineData(true, "a1", null)]
-    [InlineData(false, null, null)]
-    public async Task Certificates_are_refused_for_a_host_whose_endpoint_does_not_lead_to_the_running_cluster(
-        bool hasQuorum, string? behindBalancer, string? expected)
+    [InlineData(true, "b2", true, true)]
+    [InlineData(true, null, true, true)]
+    [InlineData(true, "a1", false, false)]
+    [InlineData(false, null, false, true)]
+    public async Task Certificates_are_refused_for_a_host_whose_endpoint_is_not_known_to_lead_to_the_cluster(
+        bool hasQuorum, string? behindBalancer, bool isRefusedInPlan, bool isRefusedAtChange)
     {
         await using TestHost host = await CreateAsync(isApiServerReady: true);
         FakeHealth etcd = new() { EditRow = row => row with { ClusterId = "a1", HasQuorum = hasQuorum }, ClusterAt = _ => behindBalancer };
         ControlPlaneHost inspected = await TestControlPlane.InspectAsync(host, etcd);
 
-        Exception? error = await Record.ExceptionAsync(() => inspected.RefuseOtherClusterAsync(Make.Topology(), Token));
+        Exception? inPlan = await Record.ExceptionAsync(() => inspected.RequireOwnIfRunningAsync(Make.Topology(), Token));
+        Exception? atChange = await Record.ExceptionAsync(() => inspected.RequireOwnAsync(Make.Topology(), Token));
 
-        Assert.Equal(expected, ((EtcdHaException?)error)?.ErrorId);
+        Assert.Equal(isRefusedInPlan ? "ControlPlaneOfOtherCluster" : null, ((EtcdHaException?)inPlan)?.ErrorId);
+        Assert.Equal(isRefusedAtChange ? "ControlPlaneOfOtherCluster" : null, ((EtcdHaException?)atChange)?.ErrorId);
     }
 
     [Fact]

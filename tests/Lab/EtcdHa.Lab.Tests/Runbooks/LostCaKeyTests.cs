@@ -104,6 +104,30 @@ public sealed class LostCaKeyTests(OwnClusters clusters) : RunbookTest(clusters)
         Assert.Empty(Succeed("(Get-EtcdCluster ./etcd.yaml).Findings | Where-Object Id -Match 'Certificate|Rotation|Stale'").Output);
     }
 
+    // As when a copy of a cluster still lists the original's control plane. Before the members work, nothing can show that.
+    [LabFact]
+    public void A_rotation_without_a_quorum_replaces_no_file_on_a_host_whose_endpoint_does_not_lead_to_the_cluster()
+    {
+        BuildByGuide();
+        using IDisposable apiServer = StartApiServer();
+        ExpireCertificatesAndLoseCaKey();
+        Succeed($"Import-EtcdCluster ubuntu@{Members[1].Address} -Name prod | Export-EtcdTopology ./etcd.yaml");
+        Succeed($"Import-EtcdCluster ./etcd.yaml -AddControlPlane ubuntu@{ControlPlane.Address}");
+        ControlPlane.Root($"""
+            sed -i 's|--etcd-servers=.*|--etcd-servers={LoadBalancer.Url}|' {ApiServer.Manifest}
+            while pgrep -f -- '--etcd-servers=https://{Members[0].Address}'; do sleep 0.2; done
+            """);
+        string files = ControlPlane.Root($"cat {Ca} {Client}.* {ApiServer.Manifest}");
+
+        ScriptResult refused = Workstation.Session.Run(Rotate, OperatorFolder.Timeout);
+
+        Assert.Equal(files, ControlPlane.Root($"cat {Ca} {Client}.* {ApiServer.Manifest}"));
+        Assert.Contains("ControlPlaneOfOtherCluster", string.Join('\n', refused.Errors), StringComparison.Ordinal);
+        Succeed("(Get-Content ./etcd.yaml -Raw) -replace '(?m)^controlPlane:.*\\n([ -].*\\n)*' | Set-Content ./etcd.yaml");
+        Succeed(Rotate);
+        RequireCluster(Members);
+    }
+
     // The members restart, because open connections outlive their certificates.
     private void ExpireCertificatesAndLoseCaKey()
     {
