@@ -122,7 +122,7 @@ public sealed class LostCaKeyTests(OwnClusters clusters) : RunbookTest(clusters)
         ScriptResult refused = Workstation.Session.Run(Rotate, OperatorFolder.Timeout);
 
         Assert.Equal(files, ControlPlane.Root($"cat {Ca} {Client}.* {ApiServer.Manifest}"));
-        Assert.Contains("ControlPlaneOfOtherCluster", string.Join('\n', refused.Errors), StringComparison.Ordinal);
+        Assert.StartsWith("ControlPlaneOfOtherCluster,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Succeed("(Get-Content ./etcd.yaml -Raw) -replace '(?m)^controlPlane:.*\\n([ -].*\\n)*' | Set-Content ./etcd.yaml");
         Succeed(Rotate);
         RequireCluster(Members);
