@@ -123,7 +123,8 @@ public sealed class LostCaKeyTests(OwnClusters clusters) : RunbookTest(clusters)
 
         Assert.Equal(files, ControlPlane.Root($"cat {Ca} {Client}.* {ApiServer.Manifest}"));
         Assert.StartsWith("ControlPlaneOfOtherCluster,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-        Succeed("(Get-Content ./etcd.yaml -Raw) -replace '(?m)^controlPlane:.*\\n([ -].*\\n)*' | Set-Content ./etcd.yaml");
+        Succeed("(Get-Content ./etcd.yaml -Raw) -replace '(?m)^controlPlane:.*\\n([ -].*\\n)*', \"controlPlane: []`n\" "
+            + "| Set-Content ./etcd.yaml");
         Succeed(Rotate);
         RequireCluster(Members);
     }
