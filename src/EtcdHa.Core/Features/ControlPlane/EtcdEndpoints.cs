@@ -49,6 +49,19 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
                 || (member == ownMember && url == $"https://127.0.0.1:{member.EffectiveClientPort(topology)}");
     }
 
+    /// <summary>Checks whether any endpoint is the client URL of a member. Unlike <see cref="ResolveAsync"/>, it has no limit.</summary>
+    public async Task<bool> HasMemberAsync(EtcdTopology topology, IReadOnlyList<string> urls, CancellationToken cancellationToken)
+    {
+        if (urls.Count == 0)
+        {
+            return false;
+        }
+
+        IReadOnlyList<EtcdExternalEndpoint> rows =
+            await CompareWithMembersAsync(topology, EtcdExternalSource.Manifest, new(urls), cancellationToken);
+        return rows.Any(row => row.State == EtcdExternalState.Ok);
+    }
+
     /// <summary>
     /// Finds the endpoints that lead to the cluster. A load balancer can be identified only while the cluster has a quorum.
     /// </summary>

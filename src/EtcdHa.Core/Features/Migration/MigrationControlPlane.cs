@@ -138,9 +138,8 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
                     + "the command reports it as a client.");
         }
 
-        ApiServerEndpoint[] overrides =
-            await host.Endpoints.ResolveAsync(_topologies.With(_topologies.Old), manifest.OverrideServers.Distinct(), cancellationToken);
-        if (!_isUndo && ApiServerEndpoint.UseOf(overrides) == EtcdUse.ThisCluster)
+        EtcdTopology old = _topologies.With(_topologies.Old);
+        if (!_isUndo && await host.Endpoints.HasMemberAsync(old, manifest.OverrideServers, cancellationToken))
         {
             throw MigrationErrors.Refused(
                 Combined, $"the API server on {host.Name} has an old member in --etcd-servers-overrides",

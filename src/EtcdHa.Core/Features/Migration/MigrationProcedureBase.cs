@@ -1,6 +1,5 @@
 using System.Net;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.CaRotation;
@@ -115,10 +114,9 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
         foreach (OldMember host in state.OldMembers.Where(host => host.HasApiServer && IsKnownClient(host.Member.Address)))
         {
             ApiServerFacts server = await host.Session.QueryAsync(ApiServerFacts.Query, cancellationToken);
-            HashSet<string> urls = [.. server.Processes.SelectMany(p => p.Servers), .. server.Manifest?.Servers ?? []];
+            string[] urls = [.. server.Processes.SelectMany(p => p.Servers), .. server.Manifest?.Servers ?? []];
             EtcdEndpoints endpoints = new(Context, host.Session, host.Member.SshTargetOrDefault(), host.Member);
-            if (ApiServerEndpoint.UseOf(
-                await endpoints.ResolveAsync(Topologies.With(members), urls, cancellationToken)) == EtcdUse.ThisCluster)
+            if (await endpoints.HasMemberAsync(Topologies.With(members), urls, cancellationToken))
             {
                 clients.Add($"the API server on {host.Session.HostName}");
             }

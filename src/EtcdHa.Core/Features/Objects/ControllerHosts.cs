@@ -49,15 +49,19 @@ internal sealed record ControllerHosts(IReadOnlyList<ControlPlaneHost> Usable, I
     {
         try
         {
-            // A host whose API server is missing or broken may still run a controller manager. Its listing allows stopping that.
-            (EtcdUse use, ApiServerEndpoint[] endpoints) = await host.FindUseAsync(context.Topology, cancellationToken);
-            bool mayBeOwn = use == EtcdUse.ThisCluster || (use == EtcdUse.Unknown && endpoints.Length == 0);
-            bool isOwn = mayBeOwn && context.Hosts.Guard?.RefusalOf(host.Name) is null;
+            bool isOwn = context.Hosts.Guard?.RefusalOf(host.Name) is null && await MayUseClusterAsync();
             return isOwn ? null : $"{host}: no endpoint of the API server is known to lead to {context.Topology}.";
         }
         catch (EtcdHaException e)
         {
             return e.Message;
+        }
+
+        // A host whose API server is missing or broken may still run a controller manager. Its listing allows stopping that.
+        async Task<bool> MayUseClusterAsync()
+        {
+            (EtcdUse use, ApiServerEndpoint[] endpoints) = await host.FindUseAsync(context.Topology, cancellationToken);
+            return use == EtcdUse.ThisCluster || (use == EtcdUse.Unknown && endpoints.Length == 0);
         }
     }
 }

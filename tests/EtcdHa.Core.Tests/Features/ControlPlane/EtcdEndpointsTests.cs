@@ -51,6 +51,18 @@ public sealed class EtcdEndpointsTests
     }
 
     [Fact]
+    public async Task A_member_is_found_after_any_number_of_other_endpoints()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        EtcdEndpoints endpoints = (await TestControlPlane.InspectAsync(host, new())).Endpoints;
+        string[] others = [.. Enumerable.Range(1, 12).Select(number => $"https://10.9.9.{number}:2379")];
+        CancellationToken token = TestContext.Current.CancellationToken;
+
+        Assert.False(await endpoints.HasMemberAsync(Make.Topology(), others, token));
+        Assert.True(await endpoints.HasMemberAsync(Make.Topology(), [.. others, "https://10.0.0.6:2379"], token));
+    }
+
+    [Fact]
     public async Task A_host_without_an_API_server_is_refused_and_without_kubectl_the_kubeadm_config_is_unknown()
     {
         await using TestHost host = await TestHost.CreateAsync();
