@@ -117,17 +117,25 @@ internal static class ImageCheck
     /// <summary>Changes a host's result to a warning if its digest of the etcd image differs from the most common one.</summary>
     public static IReadOnlyList<CheckResult?> WarnOnDigestMismatch(IReadOnlyList<CheckResult?> results)
     {
-        ILookup<string?, string> digests = results.Where(r => r?.Value is string).ToLookup(r => (string?)r!.Target, r => (string)r!.Value!);
-        string Common(CheckResult result) => digests[result.Target].GroupBy(id => id).MaxBy(g => g.Count())!.Key;
-        return [.. results.Select(r => r?.Value is string id && id != Common(r)
-            ? r with
+        return [.. results.Select(WarnIfDifferent)];
+
+        CheckResult? WarnIfDifferent(CheckResult? result)
+        {
+            if (result?.Value is not string digest)
+            {
+                return result;
+            }
+
+            IEnumerable<string> ofImage = results.Where(other => other?.Target == result.Target).Select(r => r?.Value).OfType<string>();
+            string common = ofImage.GroupBy(id => id).MaxBy(same => same.Count())!.Key;
+            return digest == common ? result : result with
             {
                 Severity = EtcdCheckSeverity.Warning,
-                Finding = $"{r.Finding}, but the image digest is {id} on this host and {Common(r)} on other hosts",
+                Finding = $"{result.Finding}, but the image digest is {digest} on this host and {common} on other hosts",
                 Remedy = "Remove the image on this host and run Install-EtcdImage. Digests differ if the image tag was overwritten in "
                     + "the registry, or if the hosts use different registries.",
-            }
-            : r)];
+            };
+        }
     }
 
     private static (ImageTool? Tool, ObservedRuntime? Runtime, EtcdHostException? Failure) ToolOf(

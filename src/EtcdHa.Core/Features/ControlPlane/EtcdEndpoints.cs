@@ -42,7 +42,7 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
 
         IReadOnlyList<EtcdExternalEndpoint> rows =
             await CompareWithMembersAsync(topology, EtcdExternalSource.Manifest, new(urls), cancellationToken);
-        return [.. urls.Zip(rows, (url, row) => new ApiServerEndpoint(url, row.State == EtcdExternalState.Ok ? row.EndpointMember : null))];
+        return EndpointsOf(rows);
 
         bool IsAt(EtcdMember member, string url)
             => url == member.ClientUrl(topology)
@@ -67,20 +67,7 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
     /// </summary>
     public async Task<ApiServerEndpoint[]> IdentifyAsync(
         EtcdTopology topology, IEnumerable<string> urls, CancellationToken cancellationToken)
-    {
-        ApiServerEndpoint[] endpoints = await ResolveAsync(topology, urls, cancellationToken);
-        if (endpoints.All(endpoint => endpoint.Member is not null))
-        {
-            return endpoints;
-        }
-
-        // The members are asked for their cluster ID, because a restore changes it.
-        string?[] ids = [.. (await FindRunningMembersAsync(topology, cancellationToken)).Select(row => row.ClusterId)];
-        return ids.Length == 0 ? endpoints : await Task.WhenAll(endpoints.Select(ProbeUnknownAsync));
-
-        async Task<ApiServerEndpoint> ProbeUnknownAsync(ApiServerEndpoint endpoint)
-            => endpoint.Member is null ? await ProbeAsync(topology, endpoint, ids, cancellationToken) : endpoint;
-    }
+        => await ProbeOthersAsync(topology, await ResolveAsync(topology, urls, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Identifies endpoints only until it is clear which cluster they lead to. Waits up to <see cref="LoadBalancerDelay"/> for an answer.
@@ -95,7 +82,7 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
         }
 
         return await context.StartPoll(LoadBalancerDelay).UntilAsync(
-            () => IdentifyAsync(topology, urls, cancellationToken),
+            () => ProbeOthersAsync(topology, resolved, cancellationToken),
             found => ApiServerEndpoint.UseOf(found) != EtcdUse.Unknown || found.All(endpoint => endpoint.Error is null), cancellationToken);
     }
 
@@ -131,18 +118,13 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
         EtcdTopology topology, EtcdExternalSource source, ObservedExternalEtcd etcd, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdExternalEndpoint> rows = await CompareWithMembersAsync(topology, source, etcd, cancellationToken);
-        ApiServerEndpoint[] found = await IdentifyAsync(topology, etcd.AllEndpoints, cancellationToken);
+        ApiServerEndpoint[] found = await ProbeOthersAsync(topology, EndpointsOf(rows), cancellationToken);
         HashSet<string> balancers = [.. found.Where(endpoint => endpoint.IsLoadBalancer).Select(endpoint => endpoint.Url)];
         bool hasOnlyBalancers = etcd.Endpoints.Count > 0 && balancers.IsSupersetOf(etcd.Endpoints);
-        return from row in rows
-               where !hasOnlyBalancers || row.State != EtcdExternalState.Missing
-               select balancers.Contains(row.Endpoint) ? row with
-               {
-                   State = EtcdExternalState.Ok,
-                   EndpointMember = null,
-                   Reason =
-                   null
-               } : row;
+        return rows.Where(row => !hasOnlyBalancers || row.State != EtcdExternalState.Missing).Select(AcceptLoadBalancer);
+
+        EtcdExternalEndpoint AcceptLoadBalancer(EtcdExternalEndpoint row)
+            => balancers.Contains(row.Endpoint) ? row with { State = EtcdExternalState.Ok, EndpointMember = null, Reason = null } : row;
     }
 
     /// <summary>
@@ -181,6 +163,28 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
             // A restore on new hosts has no client certificate before it has issued one.
             return [];
         }
+    }
+
+    private static ApiServerEndpoint[] EndpointsOf(IEnumerable<EtcdExternalEndpoint> rows) =>
+    [
+        .. rows.Where(row => row.State != EtcdExternalState.Missing).Take(MostHosts.MaxAddresses)
+            .Select(row => new ApiServerEndpoint(row.Endpoint, row.State == EtcdExternalState.Ok ? row.EndpointMember : null)),
+    ];
+
+    private async Task<ApiServerEndpoint[]> ProbeOthersAsync(
+        EtcdTopology topology, ApiServerEndpoint[] endpoints, CancellationToken cancellationToken)
+    {
+        if (endpoints.All(endpoint => endpoint.Member is not null))
+        {
+            return endpoints;
+        }
+
+        // The members are asked for their cluster ID, because a restore changes it.
+        string?[] ids = [.. (await FindRunningMembersAsync(topology, cancellationToken)).Select(row => row.ClusterId)];
+        return ids.Length == 0 ? endpoints : await Task.WhenAll(endpoints.Select(ProbeUnknownAsync));
+
+        async Task<ApiServerEndpoint> ProbeUnknownAsync(ApiServerEndpoint endpoint)
+            => endpoint.Member is null ? await ProbeAsync(topology, endpoint, ids, cancellationToken) : endpoint;
     }
 
     private async Task<IReadOnlyList<EtcdExternalEndpoint>> CompareWithMembersAsync(

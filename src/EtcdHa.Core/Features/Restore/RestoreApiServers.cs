@@ -363,8 +363,8 @@ internal sealed class RestoreApiServers(ClusterContext context, RestoreScope sco
         try
         {
             // kubectl connects through the load balancer, which may still send requests to an API server that has just restarted.
-            KubeadmConfigMap? found =
-                await context.StartPoll(server.HasAdminConfig ? EtcdEndpoints.LoadBalancerDelay : TimeSpan.Zero).UntilAsync(
+            TimeSpan wait = server.HasAdminConfig ? EtcdEndpoints.LoadBalancerDelay : TimeSpan.Zero;
+            KubeadmConfigMap? found = await context.StartPoll(wait).UntilAsync(
                 () => session.QueryAsync(KubeadmConfigMap.Query, cancellationToken), config => config is not null, cancellationToken);
             if (found is not null)
             {
