@@ -71,7 +71,8 @@ up_is_complete() { # COUNT
 
 bring_up() { # COUNT DRIVER KUBELET
     local host number hosts=()
-    install_tools ip:iproute2 nsenter:util-linux ssh:openssh-client nft:nftables perl:perl-base strace:strace tmux:tmux haproxy:haproxy
+    install_tools ip:iproute2 nsenter:util-linux ssh:openssh-client nft:nftables perl:perl-base strace:strace tmux:tmux haproxy:haproxy \
+        wirefilter:vde-wirefilter vde_plug:vdeplug
     end_cgroup build
     pick_rootfs
     "$2_prepare"
@@ -162,6 +163,7 @@ reinstall_hosts() {
     local host
     pick_rootfs
     inside_network nft flush ruleset
+    end_delay
     for host in $(lab_hosts); do
         unplug "$host"
         close_shared_ssh "$host"
@@ -298,6 +300,14 @@ verb_throttle() {
     done
 }
 
+verb_delay() {
+    need_lab
+    [[ ${1:-} =~ ^([1-9][0-9]{0,3}|off)$ ]] || die "lab delay: the milliseconds of a round trip, or off"
+    take_lock
+    end_delay
+    [ "$1" = off ] || start_delay "$1"
+}
+
 verb_env() {
     local line
     lab_settings | while IFS= read -r line; do printf '%s=%q\n' "${line%%=*}" "${line#*=}"; done
@@ -384,6 +394,7 @@ verb_reset() {
     ! lab_is_real || { reinstall_hosts; return; }
     write_topology # removes the ID of the previous cluster
     inside_network nft flush ruleset
+    end_delay
     for host in $(lab_hosts); do
         host_is_on "$host" || start_host "$host"
         ip -n "$LAB_NETNS" link set "$(cable "$host")" up
