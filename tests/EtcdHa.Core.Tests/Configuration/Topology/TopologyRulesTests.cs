@@ -440,11 +440,12 @@ public sealed class TopologyRulesTests
         Refused(t => t with { InitialClusterToken = token }, "InitialClusterTokenInvalid");
 
     [Fact]
-    public void An_omitted_token_causes_a_warning_unless_it_will_be_generated()
+    public void An_omitted_token_causes_a_warning_unless_it_will_be_generated_or_the_cluster_exists()
     {
         Assert.Contains(
             Accepted(t => t with { InitialClusterToken = null }), w => w.Contains("initial-cluster-token", StringComparison.Ordinal));
         Assert.Empty(Accepted(t => t with { InitialClusterToken = null, IsTokenGenerated = true }));
+        Assert.Empty(Accepted(t => t with { InitialClusterToken = null, ClusterId = "88eb37b11ee1aad3" }));
     }
 
     [Theory]
