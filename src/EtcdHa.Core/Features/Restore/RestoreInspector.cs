@@ -12,6 +12,7 @@ using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Ssh.Connections;
 
 namespace EtcdHa.Core.Features.Restore;
 
@@ -253,8 +254,8 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         const FactParts Parts = FactParts.Hosts | FactParts.DiskSpace | FactParts.Kubelet | FactParts.Restore | FactParts.Copies;
         EtcdTopology topology = context.Topology;
         var found = new ConcurrentDictionary<string, HostFacts>(StringComparer.Ordinal);
-        var unreachable = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        RunEvents events = context.Events with { HostFailed = (member, error) => unreachable[member.Name] = error.Message };
+        var unreachable = new ConcurrentDictionary<string, Exception>(StringComparer.Ordinal);
+        RunEvents events = context.Events with { HostFailed = (member, error) => unreachable[member.Name] = error };
         await context.With(events).ForEachHostAsync(
             topology.Members,
             async (member, token) =>
@@ -275,15 +276,33 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         string[] unnamed = [.. unreachable.Keys.Except(request.LostMembers).Order(StringComparer.Ordinal)];
         if (unnamed.Length > 0)
         {
-            string why = string.Join("; ", unnamed.Select(name => unreachable[name].TrimEnd('.')));
-            throw new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", unnamed), why)
-            {
-                Subject = topology,
-                ToConfirm = unnamed,
-            };
+            throw UnreachableError(unnamed, [.. unnamed.Select(name => unreachable[name])]);
         }
 
         return found;
+    }
+
+    // A host with an unknown key, or one that wants a sudo password, is not lost. Its own error has the remedy.
+    private EtcdHaException UnreachableError(string[] members, Exception[] causes)
+    {
+        EtcdHaException? rejection = causes.OfType<EtcdHaException>().FirstOrDefault(cause => !SilentHosts.IsUnreachable(cause));
+        if (rejection is not null && request.IsCopy)
+        {
+            return rejection;
+        }
+
+        string why = string.Join("; ", causes.Select(cause => cause.Message.TrimEnd('.')));
+        var error = new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", members), why)
+        {
+            Subject = context.Topology,
+            ToConfirm = members,
+        };
+        if (rejection is not null)
+        {
+            error.Advice = Message.Join([rejection.Advice, error.Advice]);
+        }
+
+        return error;
     }
 
     private Task<long> SourceRevisionAsync(RestoreState state, CancellationToken cancellationToken)

@@ -283,6 +283,24 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Assert.Equal(expected, error is null ? null : Assert.IsType<EtcdClusterException>(error).ErrorId);
     }
 
+    [Theory]
+    [InlineData(false, "RestoreHostUnreachable")]
+    [InlineData(true, "SudoPasswordRequired")]
+    public async Task A_host_that_answers_but_rejects_the_operator_gets_its_own_remedy_first(bool isDrill, string expected)
+    {
+        _cluster = await TestCluster.CreateAsync(3);
+        Cluster["infra2"].Install("sudo", "echo 'sudo: a password is required' >&2; exit 1");
+        await using EtcdClusterClient health = Health(Cluster.Hosts);
+        ClusterContext context = Cluster.Context(health: health);
+        RestoreRequest request = Survivor with { IsCopy = isDrill };
+        using var inspector = new RestoreInspector(context, request, new RestoreChecks(context, request));
+
+        EtcdHaException error = await Assert.ThrowsAnyAsync<EtcdHaException>(() => inspector.ObserveHostsAsync(Token));
+
+        Assert.Equal(expected, error.ErrorId);
+        Wording.Mentions(error.RecommendedAction.Split('\n')[0], "-SudoPassword");
+    }
+
     [Fact]
     public async Task The_plan_shows_the_commands_that_a_topology_from_a_backup_would_install()
     {
