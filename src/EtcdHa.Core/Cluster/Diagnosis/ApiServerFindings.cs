@@ -172,7 +172,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         IReadOnlyList<string> unlisted = facts.UnlistedApiServers;
         string claim = $"etcd's data names {(unlisted.Count == 1 ? "an API server" : "API servers")} at {string.Join(", ", unlisted)} "
             + "(unverified), which the topology does not list";
-        Proposal list = AddControlPlane(unlisted);
+        Proposal list = AddControlPlane(facts.Topology, unlisted);
         bool isUnused = facts.Kubernetes is { HasData: true } && !IsInUse(facts) && !facts.Topology.HasNoControlPlane();
         if (isUnused && !hasFault)
         {
@@ -187,7 +187,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         }
     }
 
-    private static Proposal AddControlPlane(IReadOnlyList<string> addresses)
+    private static Proposal AddControlPlane(EtcdTopology topology, IReadOnlyList<string> addresses)
     {
         if (addresses.Count == 0)
         {
@@ -196,13 +196,16 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
                 .If(Questions.KubernetesShouldUseCluster);
         }
 
+        // Where the members are reached by name, ssh_config and known_hosts usually have no entry for an address.
+        bool usesNames = topology.Members.Any(member => member.SshTargetOrDefault().HostName != member.Address);
+        string hint = usesNames ? " Replace the address with the name that you use with ssh." : "";
         if (addresses.Count == 1)
         {
-            return Proposals.AddControlPlane("List it, so that EtcdHa logs in there and checks it.", addresses[0])
+            return Proposals.AddControlPlane("List it, so that EtcdHa logs in there and checks it." + hint, addresses[0])
                 .If(Questions.IsControlPlaneHost.About(addresses[0]));
         }
 
-        return Proposals.AddControlPlane("List them, so that EtcdHa logs in there and checks them.", addresses)
+        return Proposals.AddControlPlane("List them, so that EtcdHa logs in there and checks them." + hint, addresses)
             .If(Questions.AreControlPlaneHosts.About(string.Join(", ", addresses)));
     }
 
