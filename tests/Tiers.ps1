@@ -128,6 +128,7 @@ $test = [ordered] @{
 $ciClasses = @{
     kubernetes = 'RealKubernetesTests'
     salvage    = 'DamagedDatabaseTests'
+    company    = 'CompanyTests'
     kills      = 'InterruptionTests'
     members    = 'UninstallTests', 'DataTests', 'MemberTests', 'MembershipTests'
     procedures = 'MigrationTests', 'LiveCaRotationTests', 'ClusterIdentityTests'
@@ -147,6 +148,7 @@ $tiers = @{
         integration = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob integration $integration } }
         kubernetes  = @{ Needs = 'lab', 'real'; Jobs = { New-CiJob kubernetes } }
         salvage     = @{ Needs = 'lab', 'real'; Jobs = { New-CiJob salvage } }
+        company     = @{ Needs = 'lab', 'real'; Jobs = { New-CiJob company } }
         kills       = @{ Needs = 'lab'; Jobs = { New-CiJob kills } }
         procedures  = @{ Needs = 'lab'; Jobs = { New-CiJob procedures } }
 

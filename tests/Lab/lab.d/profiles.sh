@@ -17,13 +17,21 @@ build_ubuntu() { # DIRECTORY
 
 verb_profile() {
     local host
-    case ${1:-} in ubuntu | hardened) ;; *) die "lab profile: ubuntu or hardened" ;; esac
+    case ${1:-} in
+        ubuntu | hardened) ;;
+        company) apply_company; return ;;
+        *) die "lab profile: ubuntu, hardened or company" ;;
+    esac
     [ "$1" != ubuntu ] || [ -d "$(ubuntu_dir)" ] || die "first, outside lab exec: lab fetch ubuntu"
     for host in "${@:2}"; do
         need_host "$host"
         if [ "$1" = ubuntu ]; then
             tar -C "$(ubuntu_dir)/all" -c usr/bin usr/lib | ssh_to "$host" 'sudo -n mkdir /opt/ubuntu && sudo -n tar -C /opt/ubuntu -x'
         fi
-        ssh_to "$host" sudo -n sh -eu -s <"$LAB_DIR/scripts/$1"
+        run_script "$host" "$1"
     done
+}
+
+run_script() { # HOST SCRIPT [ARGUMENT…]
+    ssh_to "$1" sudo -n sh -eu -s "${@:3}" <"$LAB_DIR/scripts/$2"
 }

@@ -72,7 +72,7 @@ up_is_complete() { # COUNT
 bring_up() { # COUNT DRIVER KUBELET
     local host number hosts=()
     install_tools ip:iproute2 nsenter:util-linux ssh:openssh-client nft:nftables perl:perl-base strace:strace tmux:tmux haproxy:haproxy \
-        wirefilter:vde-wirefilter vde_plug:vdeplug
+        wirefilter:vde-wirefilter vde_plug:vdeplug dnsmasq:dnsmasq-base openssl:openssl
     end_cgroup build
     pick_rootfs
     "$2_prepare"
@@ -156,7 +156,7 @@ verb_try() {
 # A kubelet can run although it cannot start any container, so the probe waits for a pod.
 probe_kubelet() {
     { tar -C "$LAB_DIR/selftest.d" -c kubelet.conf | ssh_to infra0 sudo -n tar -C /run -x; } &&
-        ssh_to infra0 sudo -n sh -eu -s <"$LAB_DIR/scripts/probe-kubelet"
+        run_script infra0 probe-kubelet
 }
 
 reinstall_hosts() {
@@ -164,6 +164,7 @@ reinstall_hosts() {
     pick_rootfs
     inside_network nft flush ruleset
     end_delay
+    end_company
     for host in $(lab_hosts); do
         unplug "$host"
         close_shared_ssh "$host"

@@ -6,7 +6,10 @@ using EtcdHa.Lab.Tests.Lab;
 namespace EtcdHa.Lab.Tests.Runbooks;
 
 /// <summary>Runs the code blocks of a runbook in order, in one PowerShell session, and checks or records their output.</summary>
-internal sealed partial class RunbookRun(string name, Workstation workstation) : IDisposable
+/// <param name="name">The file name of the runbook.</param>
+/// <param name="workstation">Where the blocks run.</param>
+/// <param name="adapt">Changes each block for another cluster than the runbook's. The output is then neither checked nor recorded.</param>
+internal sealed partial class RunbookRun(string name, Workstation workstation, Func<string, string>? adapt = null) : IDisposable
 {
     private const int Width = 100;
 
@@ -63,7 +66,7 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
 
     public void Dispose()
     {
-        if (Approval.IsUpdating)
+        if (Approval.IsUpdating && adapt is null)
         {
             new RunbookPage(name).Record(_outputs);
         }
@@ -89,8 +92,9 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
     {
         LabSession session = workstation.Session;
         int start = session.HostLines.Count;
-        TestContext.Current.TestOutputHelper?.WriteLine("PS> " + block.Code.TrimEnd());
-        session.Set("runbookCode", block.Code);
+        string code = adapt?.Invoke(block.Code) ?? block.Code;
+        TestContext.Current.TestOutputHelper?.WriteLine("PS> " + code.TrimEnd());
+        session.Set("runbookCode", code);
         session.Run(Terminal, TimeSpan.FromMinutes(8)).RequireNoErrors();
 
         string text = Color()
@@ -107,7 +111,7 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
         lines = printed.TrimEnd('\n').Split('\n');
         int limit = block.Argument("trim") is { } count ? int.Parse(count, CultureInfo.InvariantCulture) : int.MaxValue;
         bool isTrimmed = lines.Length > limit;
-        if (block.Output is not null && RecordedOutput.Difference(block.Output, printed, isTrimmed) is { } difference)
+        if (adapt is null && block.Output is not null && RecordedOutput.Difference(block.Output, printed, isTrimmed) is { } difference)
         {
             _outputs[_next] = isTrimmed ? Join([.. lines[..limit], RecordedOutput.Ellipsis]) : printed;
             workstation.StaleOutputs.Add($"The output in {name} is out of date.\n{block.Code}{difference}\nActual:\n{printed}");
