@@ -1,11 +1,12 @@
 using System.Buffers.Text;
 using System.Text;
+using System.Text.RegularExpressions;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>Identifies the format of a key file from its bytes, without a passphrase. Performs no I/O.</summary>
-internal static class SshKeyFileText
+internal static partial class SshKeyFileText
 {
     private const string OpenSshBegin = "-----BEGIN OPENSSH PRIVATE KEY-----";
 
@@ -19,12 +20,11 @@ internal static class SshKeyFileText
         string type = start.Split([' ', '\t', '\n'], 2)[0];
         return start switch
         {
-            _ when start.StartsWith("PuTTY-User-Key-File", StringComparison.Ordinal) => EtcdError.SshIdentityFilePutty,
             _ when start.StartsWith("---- BEGIN SSH2 ", StringComparison.Ordinal) => EtcdError.SshIdentityFileSsh2,
             _ when start.StartsWith("-----BEGIN DSA PRIVATE KEY", StringComparison.Ordinal) => EtcdError.SshIdentityFileDsa,
             _ when SshCertificate.IsCertificate(type) => EtcdError.SshIdentityFileCertificate,
             _ when PublicKey(content) is not null => EtcdError.SshIdentityFilePublic,
-            _ => KeyTypeRefusal(OpenSshPublicKey(content)?.Type),
+            _ => KeyTypeRefusal(EmbeddedPublicKey(content)?.Type),
         };
 
         static EtcdError? KeyTypeRefusal(string? keyType) => keyType switch
@@ -38,11 +38,17 @@ internal static class SshKeyFileText
     /// <summary>Whether a file is an encrypted PKCS#8 key, which SSH.NET cannot distinguish from a corrupt key.</summary>
     public static bool IsEncryptedPkcs8(ReadOnlySpan<byte> content) => content.IndexOf("-----BEGIN ENCRYPTED PRIVATE KEY-----"u8) >= 0;
 
-    /// <summary>Reads the unencrypted public key from a private key file in OpenSSH format.</summary>
+    /// <summary>Reads the unencrypted public key from a private key file in OpenSSH or PuTTY format.</summary>
     /// <returns>The public key; null if the file has another format or is corrupt.</returns>
-    public static SshHostKey? OpenSshPublicKey(ReadOnlySpan<byte> content)
+    public static SshHostKey? EmbeddedPublicKey(ReadOnlySpan<byte> content)
     {
         string text = Encoding.ASCII.GetString(content);
+        if (PuttyPublicLines().Match(text) is { Success: true } putty)
+        {
+            string lines = putty.Groups["lines"].Value;
+            return Base64.IsValid(lines) ? SshHostKey.FromBlob(Convert.FromBase64String(lines)) : null;
+        }
+
         int begin = text.IndexOf(OpenSshBegin, StringComparison.Ordinal);
         int end = begin < 0 ? -1 : text.IndexOf("-----END", begin, StringComparison.Ordinal);
         if (end < 0)
@@ -87,4 +93,8 @@ internal static class SshKeyFileText
 
         return SshHostKey.FromBlob(Convert.FromBase64String(words[1])) is { } key && key.Type == words[0] ? key : null;
     }
+
+    // The PuTTY manual, appendix C.
+    [GeneratedRegex(@"^Public-Lines: \d+\r?$(?<lines>[^:]+)^(Key-Derivation|Private-Lines):", RegexOptions.Multiline)]
+    private static partial Regex PuttyPublicLines();
 }

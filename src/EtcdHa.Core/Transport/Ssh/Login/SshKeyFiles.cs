@@ -21,7 +21,7 @@ internal static class SshKeyFiles
         SshHostKey? named = ReadPublicKey(path + ".pub");
         return Open(path, named, content =>
         {
-            SshHostKey? key = SshKeyFileText.OpenSshPublicKey(content) ?? named;
+            SshHostKey? key = SshKeyFileText.EmbeddedPublicKey(content) ?? named;
             if (SshKeyFileText.Refusal(content) is { } refusal)
             {
                 return new SshIdentityFile(path, SshKeyFileText.PublicKey(content) ?? key) { Problem = Error(refusal, path) };
@@ -58,7 +58,7 @@ internal static class SshKeyFiles
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             // In some key formats, a wrong passphrase cannot be distinguished from a corrupt file.
-            SshHostKey? key = SshKeyFileText.OpenSshPublicKey(content);
+            SshHostKey? key = SshKeyFileText.EmbeddedPublicKey(content);
             return new SshIdentityFile(path, key) { IsEncrypted = true, Problem = Error(EtcdError.SshPassphraseIncorrect, path) };
         }
     });

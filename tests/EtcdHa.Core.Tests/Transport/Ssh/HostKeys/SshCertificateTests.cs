@@ -106,7 +106,7 @@ public sealed class SshCertificateTests : IDisposable
             byte[] content = Encoding.UTF8.GetBytes(text);
             _ = SshKeyFileText.Refusal(content);
             _ = SshKeyFileText.PublicKey(content);
-            _ = SshKeyFileText.OpenSshPublicKey(content);
+            _ = SshKeyFileText.EmbeddedPublicKey(content);
             File.WriteAllBytes(path, content);
             SshIdentityFile file = SshKeyFiles.Read(path);
             return file.CanSign || file.IsEncrypted || file.Problem is not null;

@@ -64,6 +64,34 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     }
 
     [Theory]
+    [InlineData("ed25519", 2, false, "\n")]
+    [InlineData("ed25519", 3, true, "\r\n")]
+    [InlineData("ecdsa", 2, true, "\r\n")]
+    [InlineData("ecdsa", 3, false, "\r\n")]
+    [InlineData("rsa", 2, true, "\n")]
+    [InlineData("rsa", 3, true, "\n")]
+    public async Task A_PuTTY_key_logs_in_and_needs_its_passphrase_only_if_the_host_accepts_it(
+        string type, int version, bool isEncrypted, string lineEnd)
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/puttygen"), "puttygen is not installed");
+        TestSshd sshd = fixture.Sshd;
+        string source = sshd.CreateKey("k" + Guid.NewGuid().ToString("N"), type);
+        string key = source + ".ppk";
+        File.WriteAllText(source + ".passphrase", isEncrypted ? Passphrase : "");
+        TestSshd.Run(
+            "/usr/bin/puttygen", source, "-P", "--new-passphrase", source + ".passphrase", "--ppk-param", $"version={version}", "-o", key);
+        File.WriteAllText(key, File.ReadAllText(key).ReplaceLineEndings(lineEnd));
+        TestPrompt prompt = new(Passphrase);
+
+        await using ISshTransport other = await new SshNetConnector(null, prompt).ConnectAsync(sshd.With(key, sshd.PathOf("user")), Token);
+        Assert.Empty(prompt.Prompts);
+
+        sshd.Authorize(source + ".pub");
+        await using ISshTransport transport = await new SshNetConnector(null, prompt).ConnectAsync(sshd.With(key), Token);
+        Assert.Equal(isEncrypted ? [(key, false)] : [], prompt.Prompts);
+    }
+
+    [Theory]
     [InlineData("genpkey -algorithm ed25519")]
     [InlineData("genpkey -algorithm ed25519 -aes256")]
     [InlineData("genpkey -algorithm rsa -pkeyopt rsa_keygen_bits:2048 -aes128")]
@@ -200,7 +228,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     }
 
     [Theory]
-    [InlineData("PuTTY-User-Key-File-3: ssh-ed25519\nEncryption: none\n", "SshIdentityFilePutty", "puttygen")]
+    [InlineData("PuTTY-User-Key-File-3: ssh-ed25519\nEncryption: none\n", "SshIdentityFileInvalid", "PuTTYgen")]
     [InlineData(
         "---- BEGIN SSH2 ENCRYPTED PRIVATE KEY ----\nComment: \"x\"\nP2/56wAAAi4A\n---- END SSH2 ENCRYPTED PRIVATE KEY ----\n",
         "SshIdentityFileSsh2",
