@@ -107,12 +107,12 @@ internal sealed class SshConfigDefaults(SshConfig config)
     }
 
     /// <param name="keyword">UserKnownHostsFile, GlobalKnownHostsFile or RevokedHostKeys.</param>
-    /// <returns>The paths; empty if the value is <c>none</c>; null if the keyword is not set.</returns>
+    /// <returns>The paths; empty if the value is <c>none</c> or the null device; null if the keyword is not set.</returns>
     public IEnumerable<string>? HostKeyFiles(string keyword) => config.First(keyword) switch
     {
         null => null,
         { IsNone: true } => [],
-        { } value => value.Arguments.Select(path => File(path, value)),
+        { } value => value.Arguments.Where(path => !SshPaths.IsNullDevice(path)).Select(path => File(path, value)),
     };
 
     private static void Refuse(SshConfig found, string keyword)

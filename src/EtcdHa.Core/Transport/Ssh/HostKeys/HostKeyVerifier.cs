@@ -121,7 +121,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
             }
 
             // As in OpenSSH, the key is refused if the host's name cannot be written to known_hosts.
-            if (target.KnownHostsFiles is not [var file, ..] || !target.KnownHostsName.IsRecordable)
+            if (!target.KeepsHostKeys || target.KnownHostsFiles is not [var file, ..] || !target.KnownHostsName.IsRecordable)
             {
                 throw Unknown(key);
             }
@@ -147,6 +147,11 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
 
     private EtcdSshHostKeyException Unknown(SshHostKey key)
     {
+        if (!target.KeepsHostKeys)
+        {
+            return Error(EtcdError.SshKnownHostsDisabled, target.ToString(), key.Type, key.Fingerprint);
+        }
+
         // A host counts as known if known_hosts lists a CA for it.
         KnownHostsName name = target.KnownHostsName;
         bool mayTrust = target.KnownHostsFiles.Count > 0 && name.IsRecordable && !knownHosts.HasCa(name);

@@ -44,7 +44,7 @@ internal sealed class SshNetConnector : ISshConnector
     /// <para>Connection errors: SshHostUnreachable, SshConnectionClosed, SshRateLimited, SshConnectTimeout, SshNoCommonAlgorithm,
     /// SshConnectFailed.</para>
     /// <para>Host key errors: SshHostKeyUnknown, SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch,
-    /// SshKnownHostsUnreadable, SshKnownHostsUnwritable.</para>
+    /// SshKnownHostsUnreadable, SshKnownHostsUnwritable, SshKnownHostsDisabled.</para>
     /// <para>Login errors: SshAuthenticationFailed, SshTooManyAuthenticationFailures, SshIdentityNotFound, SshPasswordExpired,
     /// SshPromptUnsupported.</para>
     /// <para>Errors when no credential is usable: SshPassphraseIncorrect, SshAgentUnavailable, and the IDs that start with SshIdentityFile

@@ -33,9 +33,16 @@ internal sealed class SshPaths(SshEnvironment environment)
         named is not null ? Existing(named, EtcdError.SshCertificateFileMissing)
             : [.. config.CertificateFiles.Where(environment.FileExists)];
 
+    /// <summary>Whether a known_hosts file is the null device. OpenSSH for Windows accepts both names.</summary>
+    public static bool IsNullDevice(string path) => path == "/dev/null" || path.Equals("NUL", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether the user has a known_hosts file to which keys can be added. The system's file does not count.</summary>
+    public static bool KeepsHostKeys(IReadOnlyList<string>? named, SshConfigDefaults config)
+        => (named ?? config.HostKeyFiles("UserKnownHostsFile"))?.Any(path => !IsNullDevice(path)) ?? true;
+
     /// <summary>The files do not have to exist.</summary>
     public string[] KnownHostsFiles(IReadOnlyList<string>? named, SshConfigDefaults config) =>
-        named is not null ? [.. named.Select(Expand)] :
+        named is not null ? [.. named.Where(path => !IsNullDevice(path)).Select(Expand)] :
         [
             .. config.HostKeyFiles("UserKnownHostsFile") ?? [Path.Combine(environment.HomeDirectory, ".ssh", "known_hosts")],
             .. config.HostKeyFiles("GlobalKnownHostsFile") ?? [environment.SystemKnownHostsFile],

@@ -82,6 +82,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
             Name = own.HostName,
             HostKeyAlias = config.HostKeyAlias,
             RevokedHostKeysFiles = [.. config.HostKeyFiles("RevokedHostKeys") ?? []],
+            KeepsHostKeys = SshPaths.KeepsHostKeys(own.KnownHostsFile ?? shared.KnownHostsFile, config),
             HashKnownHosts = config.HashKnownHosts ?? false,
             KeepAliveInterval = config.KeepAliveInterval ?? TimeSpan.FromSeconds(15),
             CertificateFiles = _paths.CertificateFiles(own.CertificateFile ?? shared.CertificateFile, config),
