@@ -90,7 +90,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -252,7 +252,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -409,7 +409,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -641,7 +641,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -816,7 +816,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -985,7 +985,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -1226,7 +1226,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -1393,7 +1393,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -1562,7 +1562,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -1793,7 +1793,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -1950,7 +1950,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -2180,7 +2180,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -2313,7 +2313,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -2448,7 +2448,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -2715,7 +2715,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -2826,7 +2826,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -3023,7 +3023,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -3156,7 +3156,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -3406,7 +3406,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -3575,7 +3575,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -3744,7 +3744,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -4020,7 +4020,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -4188,7 +4188,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -4357,7 +4357,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -4608,7 +4608,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -4777,7 +4777,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -5973,7 +5973,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -6060,7 +6060,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -6258,7 +6258,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -6404,7 +6404,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -6551,7 +6551,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -6835,7 +6835,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -6968,7 +6968,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -7115,7 +7115,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -7672,7 +7672,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -7837,7 +7837,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -8020,7 +8020,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -8270,7 +8270,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -8393,7 +8393,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -8811,7 +8811,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -8934,7 +8934,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -9149,7 +9149,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -9272,7 +9272,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -10512,7 +10512,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -10644,7 +10644,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -10799,7 +10799,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -10975,7 +10975,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -11203,7 +11203,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -11635,7 +11635,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -11840,7 +11840,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -12079,7 +12079,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -12224,7 +12224,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -12494,7 +12494,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -12663,7 +12663,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -12961,7 +12961,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -13154,7 +13154,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -13397,7 +13397,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -13508,7 +13508,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -13766,7 +13766,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -13922,7 +13922,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -14103,7 +14103,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -14312,7 +14312,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -14445,7 +14445,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -15392,7 +15392,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -15609,7 +15609,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -19500,7 +19500,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -19705,7 +19705,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -20220,7 +20220,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -20461,7 +20461,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -21020,7 +21020,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -21176,7 +21176,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -21345,7 +21345,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -22411,7 +22411,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -22628,7 +22628,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -22881,7 +22881,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -23038,7 +23038,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -23450,7 +23450,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -23732,7 +23732,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -24045,7 +24045,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -24350,7 +24350,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -24517,7 +24517,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -24698,7 +24698,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -24982,7 +24982,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -25167,7 +25167,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -25360,7 +25360,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -25602,7 +25602,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -25747,7 +25747,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -25989,7 +25989,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -26146,7 +26146,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -26472,7 +26472,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -26668,7 +26668,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -26863,7 +26863,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -27091,7 +27091,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -27225,7 +27225,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -27360,7 +27360,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -27616,7 +27616,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -27770,7 +27770,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -27929,7 +27929,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -28136,7 +28136,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -28258,7 +28258,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -28381,7 +28381,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -28617,7 +28617,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -28747,7 +28747,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -28870,7 +28870,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -29926,7 +29926,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -30071,7 +30071,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -30283,7 +30283,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -30428,7 +30428,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -30842,7 +30842,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -30963,7 +30963,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -31232,7 +31232,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -31425,7 +31425,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -31771,7 +31771,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -31938,7 +31938,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -32155,7 +32155,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -32467,7 +32467,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -32686,7 +32686,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -32870,7 +32870,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -33099,7 +33099,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -33375,7 +33375,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -33544,7 +33544,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>

@@ -37,6 +37,11 @@ internal sealed class HostLink(ISshConnector connector, ResolvedSshTarget target
             }
 
             ISshTransport transport = await connector.ConnectAsync(target, cancellationToken);
+            if (target.UserName != "root")
+            {
+                _sudo.UseLogin(transport);
+            }
+
             RemoteShell shell = new(transport, target.ToString(), _sudo);
             try
             {

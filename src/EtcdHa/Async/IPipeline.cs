@@ -9,6 +9,9 @@ namespace EtcdHa.Async;
 /// </summary>
 internal interface IPipeline
 {
+    /// <summary>How long <see cref="AskAsync"/> and <see cref="PromptForSecretAsync"/> have waited for the operator so far.</summary>
+    TimeSpan PromptTime { get; }
+
     /// <summary>Writes one object. A collection is not enumerated.</summary>
     void WriteObject(object? value);
 
@@ -52,6 +55,24 @@ internal interface IPipeline
 
     /// <summary>Completes when PowerShell has processed the calls so far. The queue has no limit, so endless output waits here.</summary>
     Task DrainAsync();
+
+    /// <summary>
+    /// Repeats a query during which the operator was prompted. Its time limits would otherwise report a slow operator as a slow host.
+    /// </summary>
+    async Task<T> RepeatAfterPromptAsync<T>(Func<Task<T>> query)
+    {
+        while (true)
+        {
+            TimeSpan before = PromptTime;
+            T result = await query();
+            if (PromptTime - before < TimeSpan.FromSeconds(1))
+            {
+                return result;
+            }
+
+            await DrainAsync();
+        }
+    }
 
     /// <summary>Runs the user's script block, program or function, and writes its output to the verbose stream.</summary>
     /// <returns>Null on success; otherwise the error message or the exit code.</returns>

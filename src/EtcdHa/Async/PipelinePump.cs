@@ -31,11 +31,24 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryHold, 
     private readonly BlockingCollection<Action?> _calls = [];
     private readonly Dictionary<int, ProgressRecord> _openActivities = [];
     private readonly long _start = Stopwatch.GetTimestamp();
+    private readonly Stopwatch _prompting = new();
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _lastWaitReport = Stopwatch.GetTimestamp();
     private volatile bool _closed;
 
     /// <inheritdoc cref="AsyncCmdlet.UndoTimeout"/>
     public Func<TimeSpan?> UndoTimeout { get; init; } = () => null;
+
+    public TimeSpan PromptTime
+    {
+        get
+        {
+            lock (_prompting)
+            {
+                return _prompting.Elapsed;
+            }
+        }
+    }
 
     /// <summary>Runs the work and waits until it ends. Call this method on the pipeline thread.</summary>
     /// <exception cref="PipelineStoppedException">The command was stopped.</exception>
@@ -66,6 +79,7 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryHold, 
         }
 
         _closed = true;
+        _ended.TrySetResult();
         CompleteActivities();
         if (!task.IsCompletedSuccessfully)
         {
@@ -123,9 +137,16 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryHold, 
     public Task<bool> ShouldProcessAsync(string description, string question, string caption)
         => InvokeOnPipelineThread(() => cmdlet.ConfirmChange(description, question, caption));
 
-    public Task<bool?> AskAsync(string caption, string question) => InvokeOnPipelineThread(() => cmdlet.Ask(caption, question));
+    public Task<bool?> AskAsync(string caption, string question)
+        => InvokeOnPipelineThread(() => Timed(() => cmdlet.Ask(caption, question)));
 
-    public Task<SecureString?> PromptForSecretAsync(string question) => InvokeOnPipelineThread(() => cmdlet.PromptForSecret(question));
+    public async Task<SecureString?> PromptForSecretAsync(string question)
+    {
+        // A login can outlast its cmdlet, and the logins of the next cmdlet would wait for its prompt forever.
+        Task<SecureString?> answer = InvokeOnPipelineThread(() => Timed(() => cmdlet.PromptForSecret(question)));
+        await Task.WhenAny(answer, _ended.Task);
+        return answer.IsCompleted ? await answer : null;
+    }
 
     public Task DrainAsync() => InvokeOnPipelineThread(() => true);
 
@@ -152,6 +173,26 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryHold, 
         while (!_calls.TryTake(out call, (int)QuietTime.TotalMilliseconds / 2, stop));
 
         return call;
+    }
+
+    private T Timed<T>(Func<T> prompt)
+    {
+        lock (_prompting)
+        {
+            _prompting.Start();
+        }
+
+        try
+        {
+            return prompt();
+        }
+        finally
+        {
+            lock (_prompting)
+            {
+                _prompting.Stop();
+            }
+        }
     }
 
     private void Post(Action call)

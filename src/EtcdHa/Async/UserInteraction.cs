@@ -28,13 +28,15 @@ internal static class UserInteraction
     {
         try
         {
-            if (cmdlet.Host?.UI is not { } user)
+            if (ReadsScript(cmdlet) || cmdlet.Host?.UI is not { } user)
             {
                 return null;
             }
 
-            user.Write(question + ": ");
-            return user.ReadLineAsSecureString();
+            // Like Read-Host. Unlike Write and ReadLineAsSecureString, this prints nothing in a session that cannot prompt.
+            var field = new FieldDescription(question);
+            field.SetParameterType(typeof(SecureString));
+            return user.Prompt("", "", [field])?.GetValueOrDefault(question)?.BaseObject as SecureString;
         }
         catch (Exception e) when (MeansNoPrompt(e))
         {
@@ -45,11 +47,9 @@ internal static class UserInteraction
     // ShouldContinue would make Yes the default answer.
     public static bool? Ask(this PSCmdlet cmdlet, string caption, string question)
     {
-        // If the console's input is redirected, the prompt would take the next line of a script as its answer.
-        bool readsScript = cmdlet.Host?.Name == "ConsoleHost" && Console.IsInputRedirected;
         bool skipsPrompts =
             cmdlet.MyInvocation.BoundParameters.TryGetValue("Confirm", out object? confirm) && !LanguagePrimitives.IsTrue(confirm);
-        bool isUnattended = readsScript || skipsPrompts;
+        bool isUnattended = ReadsScript(cmdlet) || skipsPrompts;
         if (isUnattended || cmdlet.IsWhatIf() || cmdlet.Host?.UI is not { } user)
         {
             return null;
@@ -89,6 +89,9 @@ internal static class UserInteraction
             return $"{e.ErrorRecord}";
         }
     }
+
+    // If the console's input is redirected, a prompt would take the next line of a script as its answer.
+    private static bool ReadsScript(PSCmdlet cmdlet) => cmdlet.Host?.Name == "ConsoleHost" && Console.IsInputRedirected;
 
     private static string WrapWarning(Message text, string? folder) => MessageRenderer.ForConsole(text, folder, "WARNING: ".Length);
 

@@ -2,6 +2,7 @@ using System.Collections.ObjectModel;
 using System.Globalization;
 using System.Management.Automation;
 using System.Management.Automation.Host;
+using System.Net;
 using System.Security;
 
 namespace EtcdHa.Tests.Engine;
@@ -37,6 +38,9 @@ internal sealed class RecordingHost : PSHost
 
     public IReadOnlyList<string> SecretQuestions => _ui.SecretQuestions;
 
+    /// <summary>Delays the answer to each secret prompt.</summary>
+    public void TypeFor(TimeSpan time) => _ui.TypingTime = time;
+
     public override void EnterNestedPrompt() => throw new NotSupportedException();
 
     public override void ExitNestedPrompt() => throw new NotSupportedException();
@@ -55,8 +59,6 @@ internal sealed class RecordingHost : PSHost
 
     private sealed class RecordingUserInterface : PSHostUserInterface
     {
-        private string _written = "";
-
         public List<string> Questions { get; } = [];
 
         public List<string> Lines { get; } = [];
@@ -66,6 +68,8 @@ internal sealed class RecordingHost : PSHost
         public Queue<string> Secrets { get; } = [];
 
         public List<string> SecretQuestions { get; } = [];
+
+        public TimeSpan TypingTime { get; set; }
 
         public Func<string, bool> Confirms { get; set; } = _ => false;
 
@@ -77,8 +81,18 @@ internal sealed class RecordingHost : PSHost
             return Confirms(caption) ? 0 : defaultChoice;
         }
 
-        public override Dictionary<string, PSObject> Prompt(string caption, string message, Collection<FieldDescription> descriptions) =>
-            throw new NotSupportedException();
+        public override Dictionary<string, PSObject> Prompt(string caption, string message, Collection<FieldDescription> descriptions)
+        {
+            FieldDescription field = descriptions[0];
+            if (field.ParameterTypeFullName != typeof(SecureString).FullName || !Secrets.TryDequeue(out string? answer))
+            {
+                throw new NotSupportedException();
+            }
+
+            SecretQuestions.Add(field.Name + ": ");
+            Thread.Sleep(TypingTime);
+            return new() { [field.Name] = new PSObject(new NetworkCredential("", answer).SecurePassword) };
+        }
 
         public override PSCredential PromptForCredential(string caption, string message, string userName, string targetName) =>
             throw new NotSupportedException();
@@ -90,24 +104,11 @@ internal sealed class RecordingHost : PSHost
 
         public override string ReadLine() => throw new NotSupportedException();
 
-        public override SecureString ReadLineAsSecureString()
+        public override SecureString ReadLineAsSecureString() => throw new NotSupportedException();
+
+        public override void Write(string value)
         {
-            if (!Secrets.TryDequeue(out string? answer))
-            {
-                throw new NotSupportedException();
-            }
-
-            SecretQuestions.Add(_written);
-            SecureString secret = new();
-            foreach (char c in answer)
-            {
-                secret.AppendChar(c);
-            }
-
-            return secret;
         }
-
-        public override void Write(string value) => _written = value;
 
         public override void Write(ConsoleColor foregroundColor, ConsoleColor backgroundColor, string value)
         {

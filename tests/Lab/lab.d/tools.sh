@@ -19,8 +19,7 @@ install_tools() {
 # The login shells that users of real hosts have, and the programs that tests compare with. A failed installation is not an error, because
 # tests skip themselves without their program. sshd is for the tests' temporary servers, so its service is not started.
 TEST_TOOLS='fish:fish tcsh:tcsh zsh:zsh busybox:busybox sshd:openssh-server ssh-keygen:openssh-client openssl:openssl shellcheck:shellcheck
-    puttygen:putty-tools
-    zip:zip unzip:unzip zstd:zstd xz:xz-utils'
+    zip:zip unzip:unzip zstd:zstd xz:xz-utils puttygen:putty-tools google-authenticator:libpam-google-authenticator'
 
 install_test_tools() {
     # shellcheck disable=SC2086  # a list of words

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Login;
 
 namespace EtcdHa.Core.Features.Import;
 
@@ -7,10 +8,10 @@ namespace EtcdHa.Core.Features.Import;
 /// Lets an import log in to the hosts that other hosts name. A compromised host can name any address, so a password goes to such a host
 /// only if the operator agrees.
 /// </summary>
-/// <param name="getsPassword">Checks whether a login to the member's host would have an SSH password or a sudo password.</param>
+/// <param name="getsPassword">Checks whether a login to the member's host would have a password from a parameter.</param>
 /// <param name="confirm">Asks whether these hosts may get the password.</param>
 internal sealed class DiscoveredHosts(
-    ListedHosts listed, Func<EtcdMember, bool> getsPassword, Func<IReadOnlyList<string>, Task<bool>> confirm)
+    ListedHosts listed, SshPasswords typed, Func<EtcdMember, bool> getsPassword, Func<IReadOnlyList<string>, Task<bool>> confirm)
 {
     private readonly Dictionary<string, Task<bool>> _answers = new(StringComparer.OrdinalIgnoreCase);
 
@@ -18,7 +19,15 @@ internal sealed class DiscoveredHosts(
     /// <returns>The members whose hosts the operator has declined.</returns>
     public async Task<IReadOnlyList<EtcdMember>> AdmitAsync(IEnumerable<EtcdMember> members)
     {
-        ILookup<bool, EtcdMember> discovered = members.Where(member => !listed.Contains(NameOf(member))).ToLookup(getsPassword);
+        ILookup<bool, EtcdMember> discovered = members.Where(member => !listed.Contains(NameOf(member)))
+            .ToLookup(member => typed.HasSharedPassword || getsPassword(member));
+
+        // The operator may type a password later, also for another cmdlet of the pipeline.
+        foreach (EtcdMember member in discovered[false])
+        {
+            typed.KeepApart(NameOf(member));
+        }
+
         listed.Add(discovered[false].Select(NameOf));
         Task<bool>[] answers = AnswersFor([.. discovered[true].Select(NameOf)]);
         List<EtcdMember> declined = [];
@@ -30,6 +39,7 @@ internal sealed class DiscoveredHosts(
             }
             else
             {
+                typed.KeepApart(NameOf(member));
                 declined.Add(member);
             }
         }

@@ -1,3 +1,5 @@
+using System.Security;
+
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>An open SSH connection to one host. Commands and forwarded TCP connections are multiplexed over this connection.</summary>
@@ -10,6 +12,12 @@ internal interface ISshTransport : IAsyncDisposable
     /// Whether <c>ExecuteDialogueAsync</c> may keep a command running. That occupies a session, so it is false if sshd allows too few.
     /// </summary>
     bool SupportsDialogue => false;
+
+    /// <summary>The password that the host has accepted for this login; null if the login needed none.</summary>
+    SecureString? LoginPassword => null;
+
+    /// <summary>Returns what the hosts of the pipeline have said about a password of this login's user; null if that is unknown.</summary>
+    PasswordTrial? TrialOf(SecureString password) => null;
 
     /// <summary>Runs one command on the host through the SSH user's login shell, without a terminal.</summary>
     /// <param name="command">It is visible in the host's process list, so it must not contain a secret.</param>

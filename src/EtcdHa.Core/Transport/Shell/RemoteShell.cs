@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using System.Text;
 
 namespace EtcdHa.Core.Transport.Shell;
 
@@ -24,6 +25,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
     public string Host => host;
 
+    private string SudoName => $"sudo on {host}";
+
     /// <summary>The markers of the scripts that may still be running because the connection was lost before they finished.</summary>
     internal IReadOnlyCollection<string> OrphanedMarkers => _lost;
 
@@ -34,9 +37,43 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     /// <exception cref="EtcdSshException"><c>SshConnectionLost</c>: the script's result is unknown.</exception>
     /// <exception cref="EtcdSudoException">The script did not run: <c>SudoPasswordRequired</c>, <c>SudoPasswordIncorrect</c>,
     /// <c>SudoAccountRejected</c>, <c>SudoTerminalRequired</c>, <c>SudoNotAllowed</c>, <c>SudoDisabled</c>, <c>SudoNotFound</c>,
-    /// <c>SudoFailed</c>.</exception>
+    /// <c>SudoFailed</c>, <c>SudoPasswordWithheld</c>.</exception>
     /// <exception cref="EtcdHostException"><c>RemoteShellUnavailable</c>, <c>RemoteToolNotFound</c>, <c>RemoteScriptKilled</c>.</exception>
     public async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
+    {
+        if (script.AsRoot && _sudo is { Trial: { } trial, IsVerified: false, SendsPassword: true })
+        {
+            await TryPasswordAsync(trial, script, cancellationToken);
+        }
+
+        return await RunNowAsync(script, cancellationToken);
+    }
+
+    // The password is tried with an empty script, so that the other hosts do not wait for a long one.
+    private async Task TryPasswordAsync(PasswordTrial trial, RemoteScript script, CancellationToken cancellationToken)
+    {
+        using IDisposable? turn = await trial.TakeTurnAsync(cancellationToken);
+        if (_sudo.IsVerified)
+        {
+            return;
+        }
+
+        string? rejectedBy = trial.RejectionFor(SudoName);
+        if (rejectedBy == SudoName)
+        {
+            _sudo.Rejection ??= new EtcdSudoException(EtcdError.SudoPasswordIncorrect, host);
+        }
+        else if (rejectedBy is not null)
+        {
+            _sudo.WithheldFor = rejectedBy;
+        }
+        else if (!trial.IsAccepted)
+        {
+            await RunNowAsync(new RemoteScript(script.Step, ":") { AsRoot = true, Timeout = script.Timeout }, cancellationToken);
+        }
+    }
+
+    private async Task<RemoteOutput> RunNowAsync(RemoteScript script, CancellationToken cancellationToken)
     {
         if (script.AsRoot && _sudo.Rejection is { } rejection)
         {
@@ -175,6 +212,12 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
         _sudo.IsVerified |= script.AsRoot;
 
+        // A host whose sudo does not ask says nothing about the password.
+        if (result.ErrorOutput.Span.IndexOf(Encoding.ASCII.GetBytes(marker + RemoteShellProtocol.PasswordAccepted)) >= 0)
+        {
+            _sudo.Trial?.Accept();
+        }
+
         int? code = RemoteShellProtocol.Decode(result.Output.Span, marker, out ReadOnlySpan<byte> output);
         if (code is null)
         {
@@ -200,6 +243,13 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
             if (refusal.Id == EtcdError.SudoPasswordIncorrect)
             {
                 _sudo.Rejection = refusal;
+                _sudo.Trial?.Reject(SudoName);
+            }
+
+            if (refusal.Id == EtcdError.SudoPasswordRequired && _sudo.WithheldFor is { } other)
+            {
+                _sudo.Rejection = new EtcdSudoException(EtcdError.SudoPasswordWithheld, host, other);
+                return _sudo.Rejection;
             }
 
             return refusal;

@@ -29,6 +29,9 @@ internal static class RemoteShellProtocol
     /// </summary>
     public const string Prompt = " asks";
 
+    /// <summary>Follows the marker on stderr if sudo has asked for the password and then run the script.</summary>
+    public const string PasswordAccepted = " accepted";
+
     // Decodes and runs the first line of standard input. `read` consumes a pipe one byte at a time, so the other lines remain for that
     // script.
     private const string ReadFrame = """'read -r frame && eval "$(printf %s "$frame" | base64 -d)"'""";
@@ -237,6 +240,7 @@ internal static class RemoteShellProtocol
                     [ -n "$began" ] || [ "${#asked}" -lt 2 ] || kill -KILL "$pid" 2>/dev/null || { stuck=yes; break; }
                 done
                 [ -n "$began" ] || printf %s "$said" >&5
+                [ -z "$began" ] || [ -z "$asked" ] || echo "{{marker}}{{PasswordAccepted}}" >&5
                 [ -z "$stuck" ] || kill -TERM 0
             }
         }

@@ -94,7 +94,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
         IPipeline pipeline = cluster.Pipeline;
         var review = new CertificateReview(DateTimeOffset.UtcNow, Within ?? CertificateReview.ExpiryWarningPeriod);
         ConcurrentBag<EtcdCertificateStatus> found = [];
-        Place[] places = Places(cluster, review, found.Add);
+        Place[] places = Places(cluster, review);
         if (cluster.Topology.ControlPlaneHosts().Count == 0)
         {
             pipeline.WriteWarning(ControlPlaneRules.NotListed);
@@ -109,19 +109,22 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
             ThrottleLimit,
             async (place, output, token) =>
             {
-                using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-                limit.CancelAfter(ResponseTimeout);
+                ConcurrentBag<EtcdCertificateStatus> own = [];
                 try
                 {
-                    await place.ObserveAsync(new CertificateInspector(cluster.OptionalConnector, review, output.Log, limit.Token));
-                }
-                catch (OperationCanceledException e) when (!token.IsCancellationRequested)
-                {
-                    throw new EtcdTimeoutException(
-                        e, EtcdError.RemoteCommandTimeout, place.Name, "list its certificates", ResponseTimeout.TotalSeconds)
+                    bool isInTime = await pipeline.RepeatAfterPromptAsync(() => ObserveAsync(place, output, own, token));
+                    if (!isInTime)
                     {
-                        Subject = place.Name,
-                    };
+                        throw new EtcdTimeoutException(
+                            EtcdError.RemoteCommandTimeout, place.Name, "list its certificates", ResponseTimeout.TotalSeconds);
+                    }
+                }
+                finally
+                {
+                    foreach (EtcdCertificateStatus row in own)
+                    {
+                        found.Add(row);
+                    }
                 }
 
                 Interlocked.Increment(ref inspected);
@@ -139,9 +142,25 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
         }
 
         Verdict!.Add(rows.Length == 0 && inspected == places.Length);
+
+        async Task<bool> ObserveAsync(Place place, HostOutput output, ConcurrentBag<EtcdCertificateStatus> own, CancellationToken token)
+        {
+            own.Clear();
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+            limit.CancelAfter(ResponseTimeout);
+            try
+            {
+                await place.ObserveAsync(new CertificateInspector(cluster.OptionalConnector, review, output.Log, limit.Token), own.Add);
+                return true;
+            }
+            catch (OperationCanceledException) when (!token.IsCancellationRequested)
+            {
+                return false;
+            }
+        }
     }
 
-    private Place[] Places(ClusterWork cluster, CertificateReview review, Action<EtcdCertificateStatus> found)
+    private Place[] Places(ClusterWork cluster, CertificateReview review)
     {
         EtcdTopology topology = cluster.Topology;
         string staging = cluster.StagingPath;
@@ -155,7 +174,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
         };
         return
         [
-            new(staging, _ =>
+            new(staging, (_, found) =>
             {
                 foreach (EtcdCertificateStatus certificate in StagingContent.Certificates(row, cluster.Members, review).ToList())
                 {
@@ -164,12 +183,12 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
 
                 return Task.CompletedTask;
             }),
-            .. cluster.Members.Select(member => new Place(member.Name, inspector => inspector.InspectMemberAsync(
+            .. cluster.Members.Select(member => new Place(member.Name, (inspector, found) => inspector.InspectMemberAsync(
                 row with { Member = member }, () => Targets.Resolve(member, topology), cluster.Route, found))),
-            .. topology.ControlPlaneHosts().Select(target => new Place(target.ToString(), inspector => inspector.InspectApiServerAsync(
-                row, Targets.Resolve(target, topology), found))),
+            .. topology.ControlPlaneHosts().Select(target => new Place(
+                target.ToString(), (inspector, found) => inspector.InspectApiServerAsync(row, Targets.Resolve(target, topology), found))),
         ];
     }
 
-    private sealed record Place(string Name, Func<CertificateInspector, Task> ObserveAsync);
+    private sealed record Place(string Name, Func<CertificateInspector, Action<EtcdCertificateStatus>, Task> ObserveAsync);
 }

@@ -33,7 +33,8 @@ public abstract class ClusterCommand : MemberCommand
 
     /// <summary>
     /// The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys
-    /// first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.
+    /// first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts.
+    /// By default, an interactive session prompts for a password when a host needs one.
     /// </summary>
     [Parameter, Credential]
     public PSCredential? Credential { get; set; }

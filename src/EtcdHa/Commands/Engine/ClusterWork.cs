@@ -270,11 +270,11 @@ internal sealed class ClusterWork(
     }
 
     public Task<ClusterFacts> ReadFactsAsync(StatusOptions options, CancellationToken cancellationToken)
-        => Reader(options).ReadFactsAsync(topology, stagingPath, cancellationToken);
+        => pipeline.RepeatAfterPromptAsync(() => Reader(options).ReadFactsAsync(topology, stagingPath, cancellationToken));
 
     /// <summary>If the query fails, the status gives the reason.</summary>
     public Task<EtcdClusterStatus> ReadStatusAsync(StatusOptions options, CancellationToken cancellationToken)
-        => Reader(options).ReadAsync(topology, stagingPath, cancellationToken);
+        => pipeline.RepeatAfterPromptAsync(() => Reader(options).ReadAsync(topology, stagingPath, cancellationToken));
 
     // An operator who raises -Timeout wants to wait for slow logins too.
     private ClusterStatusReader Reader(StatusOptions options) => new(

@@ -179,6 +179,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     /// <summary>
     /// The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH
     /// keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.
+    /// By default, an interactive session prompts for a password when a host needs one.
     /// </summary>
     [Parameter, Credential]
     public PSCredential? Credential { get; set; }
@@ -302,7 +303,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         var etcd = new EtcdHealthClient();
         bool isUnattended = false;
         bool refreshes = Refresh || _builtFolders.Contains(staging);
-        var discovered = new DiscoveredHosts(connector, GetsPassword, ConfirmPasswordAsync);
+        var discovered = new DiscoveredHosts(connector, Connections.Passwords, GetsPassword, ConfirmPasswordAsync);
         ClusterImporter importer = refreshes
             ? new ClusterRefresh(work.Context, etcd)
             {
@@ -365,8 +366,9 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
 
         pipeline.WriteObject(topology);
 
-        bool GetsPassword(EtcdMember member)
-            => (Credential?.Password ?? SudoPassword ?? member.SshTarget?.Password ?? member.SshTarget?.SudoPassword) is not null;
+        // -SharePassword also covers a password that is typed later.
+        bool GetsPassword(EtcdMember member) => SharePassword
+            || (Credential?.Password ?? SudoPassword ?? member.SshTarget?.Password ?? member.SshTarget?.SudoPassword) is not null;
 
         async Task<bool> ConfirmPasswordAsync(IReadOnlyList<string> hosts)
         {

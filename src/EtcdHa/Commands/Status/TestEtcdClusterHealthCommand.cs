@@ -156,7 +156,8 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
 
     /// <summary>
     /// The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys
-    /// first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.
+    /// first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts.
+    /// By default, an interactive session prompts for a password when a host needs one.
     /// </summary>
     [Parameter, Credential]
     public PSCredential? Credential { get; set; }
@@ -256,8 +257,8 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
 
         async Task<EtcdEndpointHealth> CheckAsync(MemberWork work)
         {
-            EtcdEndpointHealth row = await probe.CheckAsync(
-                work.Topology, work.Member, new(credentials[work.StagingPath], ResponseTimeout), cancellationToken);
+            EtcdEndpointHealth row = await pipeline.RepeatAfterPromptAsync(() => probe.CheckAsync(
+                work.Topology, work.Member, new(credentials[work.StagingPath], ResponseTimeout), cancellationToken));
             return row with { StagingPath = work.StagingPath };
         }
 

@@ -62,7 +62,8 @@ internal static class SshParameters
     public static ISshConnector Opener(this SshConnectionLease connections, IPipeline pipeline, ISshConnector hops)
     {
         var log = new SshConnectionLog(pipeline.WriteVerbose, pipeline.WriteDebug, pipeline.WriteWarning);
-        var retrying = new RetryingSshConnector(new SshNetConnector(hops, new PipelineSecretPrompt(pipeline), log), log: log);
+        var direct = new SshNetConnector(hops, new PipelineSecretPrompt(pipeline), log) { Passwords = connections.Passwords };
+        var retrying = new RetryingSshConnector(direct, log: log);
         return new UnknownHostKeys(
             retrying, question => pipeline.AskAsync("The keys of these SSH hosts are unknown", question), connections.DeclinedKeys);
     }

@@ -47,7 +47,7 @@ public sealed class DiscoveredHostsTests
         Assert.Equal(["10.0.0.7 10.0.0.8", "10.0.0.9"], _questions);
     }
 
-    private DiscoveredHosts Import(bool hasPassword, bool answer) => new(_listed, _ => hasPassword, hosts =>
+    private DiscoveredHosts Import(bool hasPassword, bool answer) => new(_listed, new(), _ => hasPassword, hosts =>
     {
         _questions.Add(string.Join(' ', hosts));
         return Task.FromResult(answer);

@@ -14,6 +14,8 @@ public sealed class RemoteSudoTests
 {
     private const string Password = "s3cret $HOME 'it' \\n \"ä\" !x ";
 
+    private const string Dash = "/usr/bin/dash";
+
     // Like sudo, this allows three attempts with the same prompt, reads one line each time, and closes the descriptors above 2. It logs the
     // lines that it reads.
     private const string Sudo = """
@@ -258,6 +260,47 @@ public sealed class RemoteSudoTests
 
         byte[] password = Encoding.ASCII.GetBytes(Convert.ToBase64String([.. Encoding.UTF8.GetBytes(Password), (byte)'\n']) + "\n");
         Assert.Equal(isVerified, transport.Commands[^1].StandardInput.AsSpan().IndexOf(password) >= 0);
+    }
+
+    [Integration]
+    [Theory]
+    [InlineData(Password, "ok ok ok")]
+    [InlineData("wrong", "SudoPasswordIncorrect SudoPasswordWithheld SudoPasswordWithheld")]
+    public async Task A_login_password_serves_for_sudo_and_a_wrong_one_reaches_one_host_that_asks(string password, string expected)
+    {
+        PasswordTrial trial = new();
+        await using LocalShellTransport lax = Host("""while :; do case $1 in -?) shift ;; *) exec "$@" ;; esac; done""", Dash, Dash);
+        await using LocalShellTransport strict = Host(Sudo, Dash, Dash);
+
+        Assert.Equal("ok", await RunAsync(lax, "lax0"));
+        string[] results = await Task.WhenAll(Enumerable.Range(0, 3).Select(i => RunAsync(strict, $"infra{i}")));
+
+        Assert.Equal(expected, string.Join(' ', results.Order(StringComparer.Ordinal)));
+        Assert.Equal(results[0], await RunAsync(strict, "infra0"));
+        Assert.Equal("ok", await RunAsync(lax, "lax1"));
+        Assert.True(ReceivedPasswords(strict).Count(line => line == "wrong") <= 1);
+
+        async Task<string> RunAsync(LocalShellTransport transport, string host)
+        {
+            transport.Trial = trial;
+            transport.LoginPassword = Secrets.Secure(password);
+            RemoteSudo sudo = new();
+            sudo.UseLogin(transport);
+            RemoteShell shell = new(transport, host, sudo);
+            try
+            {
+                await shell.RunAsync(new RemoteScript("try", "true") { AsRoot = true }, TestContext.Current.CancellationToken);
+                return "ok";
+            }
+            catch (EtcdSudoException e)
+            {
+                return e.ErrorId;
+            }
+            finally
+            {
+                shell.Close();
+            }
+        }
     }
 
     private static RemoteShell Shell(LocalShellTransport transport, EtcdSudoMode mode = EtcdSudoMode.Auto) =>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Security;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh;
@@ -47,6 +48,12 @@ internal sealed class LocalShellTransport : ISshTransport
 
     /// <summary>Removes /usr/bin and /bin from the PATH, which leaves only <see cref="Bin"/>.</summary>
     public bool OnlyBin { get; set; }
+
+    public SecureString? LoginPassword { get; set; }
+
+    public PasswordTrial? Trial { get; set; }
+
+    public PasswordTrial? TrialOf(SecureString password) => Trial;
 
     /// <summary>Installs a shell script that replaces the program of this name.</summary>
     public void Install(string name, string script) => WriteFile(Path.Combine(Bin, name), "#!/bin/sh\n" + script + "\n", "-m755");

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Tests.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Target;
 
@@ -11,15 +12,8 @@ internal static class TestConfig
         string home = Path.Combine(Path.GetTempPath(), "no-such-home");
         SshEnvironment environment = new("me", home, Path.Combine(home, "system_known_hosts"), _ => true)
         {
-            ConfigFiles = new OneFile(Path.Combine(home, ".ssh", "config"), text),
+            ConfigFiles = new FakeSshConfigFiles { [Path.Combine(home, ".ssh", "config")] = text },
         };
         return new SshTargetResolver(environment).Resolve(target ?? new("host"));
-    }
-
-    private sealed class OneFile(string name, string text) : ISshConfigFiles
-    {
-        public string? Read(string path, bool isUsers) => path == name ? text : null;
-
-        public IReadOnlyList<string> Glob(string pattern) => [];
     }
 }

@@ -49,12 +49,15 @@ internal static class TestKeys
         => sshd.Target() with { IdentityFiles = identityFiles };
 }
 
-/// <summary>Answers passphrase prompts from a list, and with null when the list is exhausted.</summary>
+/// <summary>Answers passphrase and password prompts from a list, and with null when the list is exhausted.</summary>
 internal sealed class TestPrompt(params string?[] answers) : ISshSecretPrompt
 {
     private readonly Queue<string?> _answers = new(answers);
 
     public List<(string Path, bool IsRepeated)> Prompts { get; } = [];
+
+    public Task<SecureString?> PromptForPasswordAsync(string question, CancellationToken cancellationToken)
+        => PromptForPassphraseAsync(question, isRepeated: false, cancellationToken);
 
     public async Task<SecureString?> PromptForPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken)
     {

@@ -63,6 +63,21 @@ public sealed partial class TestSshd : IAsyncDisposable
         return StartAsync(password, _ => options);
     }
 
+    /// <summary>
+    /// Like <see cref="StartWithPasswordAsync"/>, with keyboard-interactive and its own PAM stack. <paramref name="auth"/> returns the
+    /// module of each <c>auth required</c> line, with its arguments.
+    /// </summary>
+    public static Task<TestSshd> StartWithPamAsync(string password, Func<TestSshd, string[]> auth, params string[] options)
+    {
+        Assert.SkipUnless(Environment.UserName == "root", "a mount namespace takes root");
+        return StartAsync(password, sshd =>
+        {
+            IEnumerable<string> lines = auth(sshd).Select(module => "auth required " + module);
+            File.WriteAllLines(sshd.PathOf("pam"), [.. lines, "account required pam_permit.so", "session required pam_permit.so"]);
+            return [.. options, "UsePAM yes", "KbdInteractiveAuthentication yes"];
+        });
+    }
+
     private static async Task<TestSshd> StartAsync(string? password, Func<TestSshd, string[]> prepare)
     {
         Tier.RequireIntegration();
@@ -268,13 +283,13 @@ public sealed partial class TestSshd : IAsyncDisposable
 
         TaskCompletionSource listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
         string[] command = [Program, "-D", "-e", "-f", PathOf("sshd_config")];
-        if (File.Exists(PathOf("shadow")))
+        foreach ((string own, string replaced) in new[] { (PathOf("shadow"), "/etc/shadow"), (PathOf("pam"), "/etc/pam.d/sshd") })
         {
-            command =
-            [
-                "/usr/bin/unshare", "-m", "/bin/sh", "-c", "mount --bind \"$1\" /etc/shadow && shift && exec \"$@\"",
-                "sh", PathOf("shadow"), .. command,
-            ];
+            if (File.Exists(own))
+            {
+                string script = $"mount --bind \"$1\" {replaced} && shift && exec \"$@\"";
+                command = ["/usr/bin/unshare", "-m", "/bin/sh", "-c", script, "sh", own, .. command];
+            }
         }
 
         _process = new Process { StartInfo = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardError = true } };

@@ -79,33 +79,59 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
     [Fact]
     public void Wrong_secrets_are_never_shown_and_the_password_is_tried_once_per_host()
     {
-        ScriptResult result = Session.Invoke(Secret("p", "wr0ngphrase") + Secret("w", Password)
+        ScriptResult result = Session.Invoke(Secret("p", "wr0ngphrase") + Secret("w", "wr0ngpassword")
             + "$c = [pscredential]::new('root', $w); " + Check + "-KeyPassphrase $p -Credential $c -Member infra0");
 
         string message = Assert.Single(result.Errors).Exception.Message;
-        Assert.StartsWith("SshAuthenticationFailed", result.Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith("SshPasswordRejected", result.Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains("Credentials tried: the password (password)", message, StringComparison.Ordinal);
         Assert.Contains("The passphrase for the private key file", message, StringComparison.Ordinal);
 
         // The log of sshd is read asynchronously, and can lag behind its reply.
         SpinWait.SpinUntil(() => FailedPasswords > 0, TimeSpan.FromSeconds(30));
         Assert.Equal(1, FailedPasswords);
-        AssertNoSecret(result, "wr0ngphrase");
+        AssertNoSecret(result, "wr0ngphrase", "wr0ngpassword");
     }
 
     [Theory]
     [InlineData("Install-EtcdKubeletService -Confirm:$false")]
     [InlineData("Restart-EtcdMember -Confirm:$false")]
     [InlineData("Get-EtcdCluster -ThroughSsh")]
-    public void A_command_that_inspects_the_hosts_several_times_tries_a_wrong_password_once_per_host(string command)
+    public void A_command_that_inspects_the_hosts_several_times_tries_a_wrong_password_once(string command)
     {
-        ScriptResult result = Session.Invoke(Secret("p", "wr0ngphrase") + Secret("w", Password)
+        ScriptResult result = Session.Invoke(Secret("p", "wr0ngphrase") + Secret("w", "wr0ngpassword")
             + $"$c = [pscredential]::new('root', $w); $topology | {command} -KeyPassphrase $p -Credential $c");
 
         // The log of sshd is read asynchronously, and can lag behind its reply.
-        SpinWait.SpinUntil(() => FailedPasswords > 3, TimeSpan.FromSeconds(1));
-        SpinWait.SpinUntil(() => FailedPasswords >= 3, TimeSpan.FromSeconds(30));
-        Assert.True(FailedPasswords == 3, $"{FailedPasswords} attempts. {string.Join('\n', result.Errors)}");
+        SpinWait.SpinUntil(() => FailedPasswords > 1, TimeSpan.FromSeconds(1));
+        SpinWait.SpinUntil(() => FailedPasswords >= 1, TimeSpan.FromSeconds(30));
+        Assert.True(FailedPasswords == 1, $"{FailedPasswords} attempts. {string.Join('\n', result.Errors)}");
+    }
+
+    [Fact]
+    public void The_password_is_prompted_for_once_in_a_pipeline_and_is_never_shown()
+    {
+        Session.Host.Secrets.Enqueue(Password);
+
+        ScriptResult result = Run(Secret("p", "wr0ngphrase") + Check + "-KeyPassphrase $p | ForEach-Object { } -End { $topology } "
+            + "| Test-EtcdMemberFiles -KeyPassphrase $p.Copy() -Verbose");
+
+        Assert.Single(Session.Host.SecretQuestions);
+        Assert.Equal(6, result.Verbose.Count(line => line.Contains("logged in with the password", StringComparison.Ordinal)));
+        AssertNoSecret(result);
+    }
+
+    [Fact]
+    public void The_time_at_the_prompt_does_not_count_toward_the_timeout_of_a_query()
+    {
+        Session.Host.Secrets.Enqueue(Password);
+        Session.Host.TypeFor(TimeSpan.FromSeconds(11));
+
+        ScriptResult result = Session.Invoke(Secret("p", "wr0ngphrase")
+            + "$topology | Get-EtcdCertificate -KeyPassphrase $p -ResponseTimeout 10 -Member infra0");
+
+        Assert.Single(Session.Host.SecretQuestions);
+        Assert.DoesNotContain(result.Errors, error => error.Exception is EtcdTimeoutException);
     }
 
     private int FailedPasswords => _host.LogCount("Failed password") - _earlierFailures;
@@ -131,8 +157,13 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
     {
         public TestSshd? Host { get; private set; }
 
-        public async ValueTask InitializeAsync() =>
-            Host = TestSshd.Missing is null ? await TestSshd.StartAsync("PasswordAuthentication yes") : null;
+        public async ValueTask InitializeAsync()
+        {
+            if (TestSshd.Missing is null && Environment.UserName == "root")
+            {
+                Host = await TestSshd.StartWithPasswordAsync(Password, "PasswordAuthentication yes");
+            }
+        }
 
         public ValueTask DisposeAsync() => Host?.DisposeAsync() ?? ValueTask.CompletedTask;
     }

@@ -36,6 +36,26 @@ internal sealed class SshConfigDefaults(SshConfig config)
 
     public bool? HashKnownHosts => Flag("HashKnownHosts");
     public bool? IdentitiesOnly => Flag("IdentitiesOnly");
+    public bool IsBatchMode => Flag("BatchMode") ?? false;
+    public string? Pkcs11Provider => config.First("PKCS11Provider") is { IsNone: false } value ? value.Text : null;
+
+    /// <summary>The order of PreferredAuthentications is ignored. As in ssh, BatchMode leaves only keys.</summary>
+    public SshLoginMethods Methods
+    {
+        get
+        {
+            string[]? preferred = config.First("PreferredAuthentications")?.Text.Split(',');
+            bool publicKey = config.First("PubkeyAuthentication")?.Text.ToLowerInvariant() is not ("no" or "false");
+            bool password = Flag("PasswordAuthentication") ?? true;
+            bool keyboard = Flag("KbdInteractiveAuthentication") ?? Flag("ChallengeResponseAuthentication") ?? true;
+            return new(
+                publicKey && IsListed(SshLoginMethods.PublicKeyName),
+                password && !IsBatchMode && IsListed(SshLoginMethods.PasswordName),
+                keyboard && !IsBatchMode && IsListed(SshLoginMethods.KeyboardInteractiveName));
+
+            bool IsListed(string method) => preferred?.Contains(method) ?? true;
+        }
+    }
 
     /// <summary>
     /// The absolute path of the agent's socket, <c>none</c>, <c>SSH_AUTH_SOCK</c>, or a variable written as <c>$NAME</c>.

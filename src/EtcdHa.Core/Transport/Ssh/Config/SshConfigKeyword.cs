@@ -62,6 +62,7 @@ internal sealed record SshConfigKeyword(string Name, string Form, Func<string, b
     private static Dictionary<string, SshConfigKeyword> Table()
     {
         string[] flags = ["yes", "no", "true", "false"];
+        string[] switches = ["BatchMode", "PasswordAuthentication", "KbdInteractiveAuthentication", "ChallengeResponseAuthentication"];
         string[] checking = [.. flags, "off", "ask", "accept-new"];
         string[] words =
         [
@@ -77,6 +78,11 @@ internal sealed record SshConfigKeyword(string Name, string Form, Func<string, b
             new("Port", "a number from 1 to 65535", text =>
                 int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int port) && port is >= 1 and <= 65535),
             new("IdentitiesOnly", "yes or no", text => flags.Contains(text, StringComparer.OrdinalIgnoreCase)),
+            .. switches.Select(
+                name => new SshConfigKeyword(name, "yes or no", text => flags.Contains(text, StringComparer.OrdinalIgnoreCase))),
+            new("PubkeyAuthentication", "non-empty", text => text.Length > 0),
+            new("PreferredAuthentications", "non-empty", text => text.Length > 0),
+            new("PKCS11Provider", "non-empty", text => text.Length > 0),
             new("HashKnownHosts", "yes or no", text => flags.Contains(text, StringComparer.OrdinalIgnoreCase)),
             new("StrictHostKeyChecking", "yes, accept-new, ask or no", text => checking.Contains(text, StringComparer.OrdinalIgnoreCase)),
             new("ConnectTimeout", "a time of at most 24 days, such as 30 (seconds) or 1m30s", text => Time(text) is not null),

@@ -1,3 +1,4 @@
+using System.Security;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Transport.Ssh.Connections;
@@ -11,6 +12,9 @@ internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> 
 
     public bool IsOpen => connection.IsOpen;
     public bool SupportsDialogue => connection.SupportsDialogue;
+    public SecureString? LoginPassword => connection.LoginPassword;
+
+    public PasswordTrial? TrialOf(SecureString password) => connection.TrialOf(password);
 
     public Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken) =>
         WatchAsync(() => connection.ExecuteAsync(command, standardInput, cancellationToken));

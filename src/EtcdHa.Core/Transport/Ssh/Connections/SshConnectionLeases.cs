@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using EtcdHa.Core.Transport.Ssh.Login;
 using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Connections;
@@ -44,6 +45,8 @@ internal sealed class SshConnectionLease(SshConnectionPool pool, Action giveBack
 
     /// <inheritdoc cref="SshConnectionPool.DeclinedKeys"/>
     public ConcurrentBag<string> DeclinedKeys => pool.DeclinedKeys;
+
+    public SshPasswords Passwords => pool.Passwords;
 
     /// <summary>Returns the only lease of a new pool.</summary>
     public static SshConnectionLease Unshared() => new SshConnectionLeases().Take();

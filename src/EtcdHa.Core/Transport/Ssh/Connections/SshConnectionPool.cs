@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Login;
 using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Connections;
@@ -20,6 +21,8 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
 
     /// <summary>The unknown host keys that the operator has refused to trust.</summary>
     public ConcurrentBag<string> DeclinedKeys { get; } = [];
+
+    public SshPasswords Passwords { get; } = new();
 
     public bool IsConnected(ResolvedSshTarget target)
     {

@@ -19,8 +19,13 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
     private EtcdSshAuthenticationException? _agentProblem;
 
     /// <summary>Finding no credentials is not an error, because a host may require none.</summary>
-    public async Task<SshLogin> PrepareAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    public async Task<SshLogin> PrepareAsync(SshPasswordOffer password, DateTimeOffset now, CancellationToken cancellationToken)
     {
+        if (!target.Methods.PublicKey)
+        {
+            return new SshLogin(target, [], [], password, cancellationToken);
+        }
+
         List<EtcdSshAuthenticationException> skipped = [];
         List<SshIdentityFile> files = [];
         foreach (string path in target.IdentityFiles)
@@ -49,7 +54,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         }
 
         SshCandidate[] usable = [.. ordered.Candidates.Where(candidate => !_unable.Contains(candidate.Description))];
-        return new SshLogin(target, usable, skipped);
+        return new SshLogin(target, usable, skipped, password, cancellationToken);
     }
 
     /// <summary>Decrypts an encrypted key file for the next attempt. Any other key is left out from now on.</summary>

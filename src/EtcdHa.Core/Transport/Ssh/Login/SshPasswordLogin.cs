@@ -1,66 +1,64 @@
+using System.Net.Sockets;
 using System.Security;
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Transport.Ssh.SshNet;
 using EtcdHa.Core.Transport.Ssh.Target;
 using Renci.SshNet;
 using Renci.SshNet.Common;
+using Renci.SshNet.Messages.Transport;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>
-/// Logs in with a password. Uses either the SSH method "password" or "keyboard-interactive", whichever the host accepts, but never both.
-/// Trying both would count as two failures toward an account lockout.
+/// The SSH methods "password" and "keyboard-interactive". A wrong password is sent by only one of them, because each would count as a
+/// failure toward an account lockout. Without a password, they find out whether the host would take one.
 /// </summary>
 internal sealed partial class SshPasswordLogin : IDisposable
 {
     private readonly string _host;
+    private readonly SshPasswordOffer _offer;
+    private readonly CancellationToken _cancellationToken;
     private readonly byte[] _bytes;
-    private readonly string _text;
+    private readonly string? _text;
     private readonly Password _password;
     private readonly Keyboard _keyboard;
+    private string? _answered;
 
-    public SshPasswordLogin(ResolvedSshTarget target, SecureString password)
+    public SshPasswordLogin(ResolvedSshTarget target, SshPasswordOffer offer, CancellationToken cancellationToken)
     {
         _host = target.ToString();
-        _bytes = SecretText.Utf8(password);
-        _text = SecretText.Copy(password);
+        _offer = offer;
+        _offer.State = SshPasswordState.Unused;
+        _cancellationToken = cancellationToken;
+        _bytes = offer.Password is null ? [] : SecretText.Utf8(offer.Password);
+        _text = offer.Password is null ? null : SecretText.Copy(offer.Password);
         _password = new Password(this, target.UserName, _bytes);
-        _password.PasswordExpired += (_, _) => throw Error(EtcdError.SshPasswordExpired, _host);
+        _password.PasswordExpired += (_, _) => throw new EtcdSshAuthenticationException(EtcdError.SshPasswordExpired, _host);
         _keyboard = new Keyboard(this, target.UserName);
-        _keyboard.AuthenticationPrompt += (_, e) => Answer(e);
+        _keyboard.AuthenticationPrompt += (_, e) => Answer([.. e.Prompts]);
     }
 
     public AuthenticationMethod[] Methods => [_password, _keyboard];
 
+    public SshPasswordState State => _offer.State;
+
+    /// <summary>Null unless the host has accepted the password.</summary>
+    public SecureString? Accepted => State == SshPasswordState.Accepted ? _offer.Password : null;
+
     /// <summary>The method that sent the password, "password" or "keyboard-interactive"; null if it has not been sent.</summary>
     public string? Used { get; private set; }
+
+    /// <summary>The host whose rejection has kept the password from being sent; null if there is none.</summary>
+    public string? RejectedBy { get; private set; }
+
+    /// <summary>The host's own text of a question that EtcdHa cannot answer; null if there was none.</summary>
+    public string? UnsupportedPrompt { get; private set; }
 
     public void Dispose()
     {
         _password.Dispose();
         _keyboard.Dispose();
         Array.Clear(_bytes);
-        SecretText.Zero(_text);
-    }
-
-    // Keyboard-interactive sends the password only once, and only to a single prompt with hidden input.
-    private bool _isAnswered;
-
-    private void Answer(AuthenticationPromptEventArgs e)
-    {
-        AuthenticationPrompt[] questions = [.. e.Prompts];
-        if (questions.Length == 0)
-        {
-            return;
-        }
-
-        if (_isAnswered || questions is not [{ IsEchoed: false } question] || !IsPasswordPrompt(question.Request))
-        {
-            throw Error(EtcdError.SshPromptUnsupported, _host, SshErrors.Clause(string.Join(" ", questions.Select(q => q.Request))));
-        }
-
-        _isAnswered = true;
-        question.Response = _text;
+        SecretText.Zero(_text ?? "");
     }
 
     /// <summary>
@@ -70,29 +68,115 @@ internal sealed partial class SshPasswordLogin : IDisposable
     internal static bool IsPasswordPrompt(string question)
         => question.Contains("password", StringComparison.OrdinalIgnoreCase) && !OtherSecret().IsMatch(question);
 
-    [GeneratedRegex(@"\b(one[- ]?time|otp|code|token|new)\b", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"\b(one[- ]?time|[th]?otp|(pass)?code|token|2fa|mfa|factor|new)\b", RegexOptions.IgnoreCase)]
     private static partial Regex OtherSecret();
 
-    private bool Claim(string method)
+    // Runs on the connection attempt's dedicated thread, so it may block.
+    private AuthenticationResult Run(Func<AuthenticationResult> method)
     {
-        bool isFirst = Used is null || Used == method;
-        Used ??= method;
-        return isFirst;
+        if (State is SshPasswordState.Rejected or SshPasswordState.Withheld)
+        {
+            return AuthenticationResult.Failure;
+        }
+
+        using IDisposable? turn = _text is null ? null : _offer.Trial.TakeTurnAsync(_cancellationToken).GetAwaiter().GetResult();
+        try
+        {
+            AuthenticationResult result = method();
+            RecordAnswer(isAccepted: result != AuthenticationResult.Failure);
+            return result;
+        }
+        catch (Exception e) when (!IsConnectionFault(e))
+        {
+            RecordAnswer(isAccepted: false);
+            throw;
+        }
     }
 
-    private static EtcdSshAuthenticationException Error(EtcdError id, params object?[] arguments)
-        => new(id, arguments) { Subject = arguments[0] };
+    private static bool IsConnectionFault(Exception error) => error is SshOperationTimeoutException or SocketException
+        or SshConnectionException { DisconnectReason: DisconnectReason.ConnectionLost };
+
+    private void RecordAnswer(bool isAccepted)
+    {
+        if (State != SshPasswordState.Sent)
+        {
+            return;
+        }
+
+        if (isAccepted)
+        {
+            _offer.State = SshPasswordState.Accepted;
+            _offer.Trial.Accept();
+        }
+        else
+        {
+            _offer.State = SshPasswordState.Rejected;
+            _offer.Trial.Reject(_host);
+        }
+    }
+
+    private bool MaySend(string method)
+    {
+        if (_text is null)
+        {
+            _offer.State = SshPasswordState.Missing;
+            return false;
+        }
+
+        RejectedBy = _offer.Trial.RejectionFor(_host);
+        if (RejectedBy is not null)
+        {
+            _offer.State = SshPasswordState.Withheld;
+            return false;
+        }
+
+        _offer.State = SshPasswordState.Sent;
+        Used = method;
+        return true;
+    }
+
+    // The password is sent only once, and only to a single prompt with hidden input. An exception ends the login without an answer,
+    // because an empty answer would count as a failure.
+    private void Answer(AuthenticationPrompt[] questions)
+    {
+        if (questions.Length == 0)
+        {
+            return;
+        }
+
+        // A PAM stack with several modules repeats its question after a wrong password.
+        string text = string.Join(" ", questions.Select(question => question.Request));
+        if (text == _answered)
+        {
+            throw Unanswered();
+        }
+
+        if (_answered is not null || questions.Length > 1 || questions[0].IsEchoed || !IsPasswordPrompt(text))
+        {
+            UnsupportedPrompt = text;
+            throw Unanswered();
+        }
+
+        if (!MaySend(_keyboard.Name))
+        {
+            throw Unanswered();
+        }
+
+        _answered = text;
+        questions[0].Response = _text;
+    }
+
+    private static SshAuthenticationException Unanswered() => new("Permission denied (keyboard-interactive).");
 
     private sealed class Password(SshPasswordLogin login, string userName, byte[] password)
         : PasswordAuthenticationMethod(userName, password)
     {
         public override AuthenticationResult Authenticate(Session session)
-            => login.Claim(Name) ? base.Authenticate(session) : AuthenticationResult.Failure;
+            => login.Run(() => login.MaySend(Name) ? base.Authenticate(session) : AuthenticationResult.Failure);
     }
 
     private sealed class Keyboard(SshPasswordLogin login, string userName) : KeyboardInteractiveAuthenticationMethod(userName)
     {
-        public override AuthenticationResult Authenticate(Session session)
-            => login.Claim(Name) ? base.Authenticate(session) : AuthenticationResult.Failure;
+        public override AuthenticationResult Authenticate(Session session) => login.Run(() => base.Authenticate(session));
     }
 }

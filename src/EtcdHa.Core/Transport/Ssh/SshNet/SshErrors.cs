@@ -34,7 +34,7 @@ internal static class SshErrors
         {
             EtcdHaException => cause,
             _ when IsHangUp(cause, connection) => HungUp(cause, target, await jumps.ReadPreBannerTextAsync(target, cancellationToken)),
-            SshAuthenticationException e => LoginRefused(e, subject, login),
+            SshAuthenticationException e when login is not null => LoginRefused(e, target, login),
             SshConnectionException e when e.Message.Contains(TooManyTries, StringComparison.OrdinalIgnoreCase) && login is not null
                 => TooMany(e, subject, login),
             TimeoutException or SshOperationTimeoutException or SocketException { SocketErrorCode: SocketError.TimedOut }
@@ -104,21 +104,13 @@ internal static class SshErrors
             IsLoginSlow = isLoginSlow,
         };
 
-    private static EtcdSshAuthenticationException LoginRefused(SshAuthenticationException cause, string subject, SshLogin? login)
+    private static EtcdSshAuthenticationException LoginRefused(SshAuthenticationException cause, ResolvedSshTarget target, SshLogin login)
     {
-        // SSH.NET's message lists the host's methods in parentheses, as in "Permission denied (publickey)". The list may be incomplete,
-        // because some messages name only the method that was tried.
+        // If the host offers no known method, SSH.NET's message lists the host's methods in parentheses.
         int open = cause.Message.IndexOf('(', StringComparison.Ordinal);
         int close = cause.Message.LastIndexOf(')');
-        string offered = Clause(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));
-        if (login is { IsEmpty: true })
-        {
-            return login.Skipped.Count > 0
-                ? login.Skipped[0]
-                : new(cause, EtcdError.SshIdentityNotFound, subject, offered) { Subject = subject };
-        }
-
-        return new(cause, EtcdError.SshAuthenticationFailed, subject, List(login?.Tried), offered, Skipped(login)) { Subject = subject };
+        string offered = Clause(login.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));
+        return new SshLoginRefusal(cause, target, login, offered).ToError();
     }
 
     private static EtcdSshAuthenticationException TooMany(Exception cause, string subject, SshLogin login) =>
@@ -127,10 +119,9 @@ internal static class SshErrors
             Subject = subject,
         };
 
-    private static string List(IReadOnlyList<string>? descriptions) =>
-        descriptions is { Count: > 0 } ? string.Join("; ", descriptions) : "nothing";
+    public static string List(IReadOnlyList<string> descriptions) => descriptions.Count > 0 ? string.Join("; ", descriptions) : "nothing";
 
-    private static string Skipped(SshLogin? login) => string.Concat((login?.Skipped ?? []).Select(reason => " " + reason.Message));
+    public static string Skipped(SshLogin login) => string.Concat(login.Skipped.Select(reason => " " + reason.Message));
 
     private static string EndPoint(string host, int port) =>
         string.Create(CultureInfo.InvariantCulture, $"{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}");

@@ -20,23 +20,28 @@ internal sealed class SshNetConnector : ISshConnector
     private static readonly TimeSpan ChannelCloseTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly SshJumps _jumps;
+    private readonly ISshSecretPrompt? _prompt;
     private readonly SshKeyRing _ring;
+    private readonly SshKeyRing _batchModeRing = new(null);
     private readonly SshConnectionLog _log;
-    private readonly ConcurrentDictionary<ResolvedSshTarget, EtcdSshException> _rejectedPasswords = new(SshTargetComparer.Instance);
     private readonly ConcurrentDictionary<ResolvedSshTarget, Func<TimeSpan>> _silences = new(SshTargetComparer.Instance);
 
     /// <param name="hops">Opens and shares the connections to jump hosts. If null, this instance opens them, and closes each when it is
     /// unused.</param>
-    /// <param name="prompt">Asks for each key's passphrase once for all hosts; null if the user cannot be prompted.</param>
+    /// <param name="prompt">Asks for passphrases and passwords; null if the user cannot be prompted.</param>
     public SshNetConnector(ISshConnector? hops = null, ISshSecretPrompt? prompt = null, SshConnectionLog? log = null)
     {
         _jumps = new SshJumps(hops ?? new SshConnectionPool(keepsIdle: false).CreateConnector(_ => this));
+        _prompt = prompt;
         _ring = new SshKeyRing(prompt);
         _log = log ?? SshConnectionLog.None;
     }
 
     /// <summary>Times the closing of a canceled command's channel.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>The connectors of one pipeline share them.</summary>
+    public SshPasswords Passwords { get; init; } = new();
 
     /// <summary>Opens an SSH connection to a host and logs in.</summary>
     /// <remarks>
@@ -45,32 +50,30 @@ internal sealed class SshNetConnector : ISshConnector
     /// SshConnectFailed.</para>
     /// <para>Host key errors: SshHostKeyUnknown, SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch,
     /// SshKnownHostsUnreadable, SshKnownHostsUnwritable, SshKnownHostsDisabled.</para>
-    /// <para>Login errors: SshAuthenticationFailed, SshTooManyAuthenticationFailures, SshIdentityNotFound, SshPasswordExpired,
-    /// SshPromptUnsupported.</para>
+    /// <para>Login errors: SshTooManyAuthenticationFailures, SshPasswordExpired, and those of <see cref="SshLoginRefusal"/>.</para>
     /// <para>Errors when no credential is usable: SshPassphraseIncorrect, SshAgentUnavailable, and the IDs that start with SshIdentityFile
     /// or SshCertificate.</para>
     /// <para>All of the errors above can also occur for a jump host. Three more errors occur only with a jump host:
     /// SshJumpForwardingRefused, SshUnreachableFromJumpHost and SshJumpChannelRefused.</para>
     /// <para>After a timeout or cancellation, this method returns immediately. The unfinished connection attempt continues in the
     /// background until its own timeout, but can no longer accept a host key.</para>
-    /// <para>The user is prompted for key passphrases only between connection attempts, so the time spent at a prompt cannot cause a
-    /// connection timeout.</para>
-    /// <para>After a host has rejected a password, this instance throws that error again without connecting, because more attempts could
-    /// lock the account. Each command creates its own instance.</para>
+    /// <para>The user is prompted only between connection attempts, so the time spent at a prompt cannot cause a connection timeout.</para>
     /// </remarks>
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (_rejectedPasswords.TryGetValue(target, out EtcdSshException? rejection))
-        {
-            throw rejection;
-        }
+        SshLogins logins = new(target, target.IsBatchMode ? _batchModeRing : _ring, _log);
+        return await Passwords.LogInAsync(
+            target, password => LogInAsync(target, logins, password, cancellationToken), _prompt, cancellationToken);
+    }
 
+    private async Task<ISshTransport> LogInAsync(
+        ResolvedSshTarget target, SshLogins logins, SshPasswordOffer password, CancellationToken cancellationToken)
+    {
         KnownHosts knownHosts = KnownHostsStore.Load(target);
-        SshLogins logins = new(target, _ring, _log);
         while (true)
         {
-            SshLogin login = await logins.PrepareAsync(DateTimeOffset.UtcNow, cancellationToken);
+            SshLogin login = await logins.PrepareAsync(password, DateTimeOffset.UtcNow, cancellationToken);
             try
             {
                 return await TryAsync(target, login, knownHosts, cancellationToken);
@@ -79,11 +82,6 @@ internal sealed class SshNetConnector : ISshConnector
             {
                 // The loop ends, because each retry is caused by a different key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
-            }
-            catch (EtcdSshException e) when (e.Id == EtcdError.SshAuthenticationFailed && target.Password is not null)
-            {
-                _rejectedPasswords[target] = e;
-                throw;
             }
             finally
             {
@@ -126,7 +124,11 @@ internal sealed class SshNetConnector : ISshConnector
             await connected.WaitAsync(target.ConnectTimeout, cancellationToken);
             LogLogin(target, login, attempt.Connection);
             login.Dispose();
-            return new SshNetTransport(target, attempt.Client, route, Clock);
+            return new SshNetTransport(target, attempt.Client, route, Clock)
+            {
+                Passwords = Passwords,
+                LoginPassword = login.Password.Accepted,
+            };
         }
         catch (Exception e)
         {

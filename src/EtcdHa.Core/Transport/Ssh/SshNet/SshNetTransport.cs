@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using System.Security;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Jump;
+using EtcdHa.Core.Transport.Ssh.Login;
 using EtcdHa.Core.Transport.Ssh.Target;
 using Renci.SshNet;
 using Renci.SshNet.Common;
@@ -33,6 +35,12 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     private readonly CancellationTokenSource _crowded = new();
     private Task? _disposed;
     private int _opened;
+
+    public SshPasswords? Passwords { get; init; }
+
+    public SecureString? LoginPassword { get; init; }
+
+    public PasswordTrial? TrialOf(SecureString password) => Passwords?.TrialOf(target.UserName, password);
 
     public bool IsOpen => !_closing.IsCancellationRequested && client.IsConnected;
     public bool SupportsDialogue => !_crowded.IsCancellationRequested;

@@ -63,7 +63,15 @@ internal sealed record ResolvedSshTarget(
     public EtcdSudoMode SudoMode { get; init; }
     public bool AllowWeakAlgorithms { get; init; }
 
-    /// <summary>The login password; null to try neither password nor keyboard-interactive authentication.</summary>
+    public SshLoginMethods Methods { get; init; } = SshLoginMethods.All;
+
+    /// <summary>Whether no passphrase may be prompted for (ssh_config(5), BatchMode).</summary>
+    public bool IsBatchMode { get; init; }
+
+    /// <summary>The smart card library in ssh_config, which only the advice names; null if there is none.</summary>
+    public string? Pkcs11Provider { get; init; }
+
+    /// <summary>The login password; null to prompt for it if the host needs one.</summary>
     public SecureString? Password { get; init; }
 
     public SecureString? SudoPassword { get; init; }

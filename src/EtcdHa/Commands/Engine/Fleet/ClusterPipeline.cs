@@ -59,6 +59,8 @@ internal sealed class ClusterPipeline(
     public Task<bool> ShouldProcessAsync(string description, string question, string caption)
         => ConfirmAsync(() => pipeline.ShouldProcessAsync(Named(description), question, Named(caption)));
 
+    public TimeSpan PromptTime => pipeline.PromptTime;
+
     public Task<bool?> AskAsync(string caption, string question) => pipeline.AskAsync(Named(caption), question);
 
     public Task<SecureString?> PromptForSecretAsync(string question) => pipeline.PromptForSecretAsync(Named(question));

@@ -214,7 +214,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         Assert.Equal(0, sshd.LogCount("Failed " + method));
 
         EtcdSshAuthenticationException error =
-            await AssertRefusedAsync(target with { Password = TestKeys.Secret("wr0ng") }, "SshAuthenticationFailed");
+            await AssertRefusedAsync(target with { Password = TestKeys.Secret("wr0ng") }, "SshPasswordRejected");
         Assert.EndsWith(
             $"the password ({method})",
             error.Message[..error.Message.IndexOf(". The host offers", StringComparison.Ordinal)],
@@ -222,7 +222,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         Assert.DoesNotContain("wr0ng", error.ToString(), StringComparison.Ordinal);
         Assert.Equal(1, await FailuresAsync(sshd));
 
-        await AssertRefusedAsync(target, "SshAuthenticationFailed");
+        await AssertRefusedAsync(target, needsKey ? "SshPasswordRequired" : "SshAuthenticationFailed");
         Assert.Equal(1, await FailuresAsync(sshd));
     }
 

@@ -53,7 +53,7 @@ public sealed class SshAgentTests
         ResolvedSshTarget target = new SshTargetResolver(environment).Resolve(new("host"));
 
         SshLogin login = await new SshLogins(target, new SshKeyRing(null), new(_ => { }, _ => { }, _ => { }))
-            .PrepareAsync(DateTimeOffset.UtcNow, Token);
+            .PrepareAsync(new(null, new()), DateTimeOffset.UtcNow, Token);
 
         Assert.Equal(problems, login.Skipped.Count(e => e.ErrorId == "SshAgentUnavailable"));
     }
