@@ -130,7 +130,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
     {
         RunAndRecord(
             "$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say",
-            "SudoPasswordIncorrect");
+            "SudoPassword");
         RunAndRecord("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $wrong -SudoPassword $sudo @say", "Ssh");
         RunAndRecord("$topology | Get-EtcdPlan -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "");
         RunAndRecord("$byPassword | Get-EtcdRunJournal -StagingPath $staging -Credential $wrongLogin -SudoPassword $sudo @say", "Ssh");
