@@ -156,8 +156,10 @@ internal sealed class ClusterFactsReader(
                     hosts.Remember(member, error);
                 }
 
-                // A host that accepts no connection has been given up before the limit for a host.
+                // A host that accepts no connection has been given up before the limit for a host. A silent proxy does not show
+                // whether its host is dead or slow.
                 _slow[member] = e is OperationCanceledException or EtcdTimeoutException or EtcdSshException { IsLoginSlow: true }
+                    or EtcdSshException { IsProxySilent: true }
                     || (e is EtcdSshException { Id: EtcdError.SshConnectTimeout } && clock.GetElapsedTime(start) > 2 * Limits.SilentHost);
                 if (_slow[member] || e is EtcdSshException { Id: EtcdError.SshNoAnswer or EtcdError.SshConnectTimeout })
                 {

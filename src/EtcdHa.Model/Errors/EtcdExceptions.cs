@@ -55,9 +55,18 @@ public class EtcdSshException(Exception? cause, EtcdError errorId, params object
 
     /// <summary>Whether sshd had answered, and only the login took too long.</summary>
     internal bool IsLoginSlow { get; init; }
+
+    /// <summary>Whether nothing came through a ProxyCommand in time. The proxy may be slow, or may be waiting for the user.</summary>
+    internal bool IsProxySilent { get; init; }
+
+    /// <summary>What is known about the connection's ProxyCommand. It ends the message.</summary>
+    internal string? Remark { get; init; }
+
+    /// <inheritdoc/>
+    public override string Message => Remark is null ? base.Message : $"{base.Message} {Remark}";
 }
 
-/// <summary>An ssh_config file cannot be read or uses an unsupported option. No connection was attempted.</summary>
+/// <summary>An ssh_config file cannot be read or uses an unsupported option, or one of its commands has failed.</summary>
 public sealed class EtcdSshConfigException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdSshException(cause, errorId, arguments)
 {

@@ -14,6 +14,9 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <summary>Whether the operator has pressed Ctrl+C.</summary>
     private protected bool IsInterrupted => _stop.IsCancellationRequested;
 
+    /// <summary>The token that the asynchronous methods receive, for objects that are created outside them.</summary>
+    private protected CancellationToken WorkToken => _work.Token;
+
     /// <summary>Null unless this is a Test- cmdlet, which sets it before its first input.</summary>
     private protected TestVerdict? Verdict { get; set; }
 

@@ -23,7 +23,7 @@ internal static class NotCheckedFindings
 
         string evidence = facts switch
         {
-            { SlowHosts.Count: > 0 } => $"connections to {Proposals.HostsOf(facts.SlowHosts)} succeed, but the answers take too long",
+            { SlowHosts.Count: > 0 } => $"{Proposals.HostsOf(facts.SlowHosts)} may be up, but did not answer in time",
             { IsCutOff: true } => $"not all checks were finished within {(int)facts.Timeout!.Value.TotalSeconds} s",
             _ => "the members have a leader, but their answers take too long",
         };

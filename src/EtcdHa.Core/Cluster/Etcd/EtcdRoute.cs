@@ -16,8 +16,8 @@ internal enum RouteOrder
 internal sealed record LeaderlessTerm(Uri Url, ulong ClusterId, ulong MemberId, ulong RaftTerm, TimeSpan Timeout);
 
 /// <summary>
-/// How one command reaches etcd's ports: directly, and otherwise through an SSH tunnel to a member's host. Behind a jump host, the tunnel
-/// comes first. Copies share what the command has learned.
+/// How one command reaches etcd's ports: directly, and otherwise through an SSH tunnel to a member's host. Behind a jump host or a
+/// ProxyCommand, the tunnel comes first. Copies share what the command has learned.
 /// </summary>
 /// <param name="Connector">Must share its connections; null to connect only directly.</param>
 internal sealed record EtcdRoute(ISshConnector? Connector, SshTargetResolver Targets)
@@ -70,7 +70,7 @@ internal sealed record EtcdRoute(ISshConnector? Connector, SshTargetResolver Tar
         try
         {
             ResolvedSshTarget target = Target();
-            bool needsTunnel = target.JumpHosts.Count > 0 || Tunneled.ContainsKey(url.Authority);
+            bool needsTunnel = !target.IsDirect || Tunneled.ContainsKey(url.Authority);
             RouteOrder order = Order ?? (needsTunnel ? RouteOrder.SshFirst : RouteOrder.DirectFirst);
             return new(this, url, FallsBack || order != RouteOrder.DirectFirst ? target : null, order);
         }

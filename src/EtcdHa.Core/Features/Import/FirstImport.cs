@@ -19,7 +19,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     private static readonly EtcdError[] HostIsDown =
     [
         EtcdError.SshConnectTimeout, EtcdError.SshHostUnreachable, EtcdError.SshUnreachableFromJumpHost, EtcdError.SshNoAnswer,
-        EtcdError.EtcdNotRunning,
+        EtcdError.SshProxyCommandFailed, EtcdError.EtcdNotRunning,
     ];
 
     /// <summary>The Kubernetes version to put in the topology; null to derive it from the manifests.</summary>

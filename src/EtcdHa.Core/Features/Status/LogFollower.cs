@@ -56,7 +56,7 @@ internal sealed class LogFollower(
 
     // A rejected login or password is not repeated, because that could lock the account.
     private static bool IsTemporary(EtcdHaException error) => error.Id is EtcdError.SshConnectionLost or EtcdError.SshConnectFailed
-        or EtcdError.SshHostUnreachable or EtcdError.SshConnectTimeout or EtcdError.SshConnectionClosed
+        or EtcdError.SshHostUnreachable or EtcdError.SshConnectTimeout or EtcdError.SshConnectionClosed or EtcdError.SshProxyCommandFailed
         or EtcdError.SshUnreachableFromJumpHost or EtcdError.RemoteCommandTimeout or EtcdError.RemoteScriptKilled;
 
     private async Task FollowAsync(MemberLogs logs, CancellationToken cancellationToken)

@@ -34,5 +34,5 @@ internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
 
     // An unreachable host or a connect timeout is retried only after an earlier attempt has lost its connection.
     private static bool IsDrop(EtcdSshException error, int number) => error.Id is EtcdError.SshConnectionLost or EtcdError.SshConnectFailed
-        || (number > 1 && error.Id is EtcdError.SshHostUnreachable or EtcdError.SshConnectTimeout);
+        || (number > 1 && error.Id is EtcdError.SshHostUnreachable or EtcdError.SshConnectTimeout or EtcdError.SshProxyCommandFailed);
 }

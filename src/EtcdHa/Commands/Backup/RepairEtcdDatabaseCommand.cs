@@ -130,7 +130,7 @@ public sealed class RepairEtcdDatabaseCommand : AsyncCmdlet
         ListedHosts connector = connections.Connector(pipeline, ListedHosts.NamesIn(topology));
         await using ClusterWork cluster = new(
             topology, topology.Members, _staging, HostFanOut.DefaultThrottleLimit, Activity, pipeline, connector,
-            SshParameters.Targets(Credential, SudoPassword, KeyPassphrase));
+            SshParameters.Targets(Credential, SudoPassword, KeyPassphrase, WorkToken));
         return await repair.OfMemberAsync(cluster.Context, MemberOf(topology), Source, cancellationToken);
     }
 }

@@ -69,7 +69,7 @@ public abstract class ClusterCommand : MemberCommand
     private protected bool IsDryRun { get; private set; }
 
     private protected SshTargetResolver Targets
-        => _targets ??= SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
+        => _targets ??= SshParameters.Targets(Credential, SudoPassword, KeyPassphrase, WorkToken);
 
     private SshConnectionLease Connections => _connections ?? throw new InvalidOperationException("The cmdlet has not begun.");
 

@@ -275,7 +275,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     {
         if (_clusters.Count > 0)
         {
-            SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
+            SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase, WorkToken);
             await new Fleet(pipeline, Activity, Options, Connections, targets).RunAsync(
                 _clusters, (cluster, own, connector, token) => ImportAsync(cluster, own, connector, targets, token), cancellationToken);
         }

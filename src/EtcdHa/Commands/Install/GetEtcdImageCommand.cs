@@ -121,7 +121,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     {
         using SshConnectionLease connections = SshConnectionLease.Unshared();
         ISshConnector connector = connections.Connector(pipeline, [From.HostName]);
-        ResolvedSshTarget target = new SshTargetResolver(SshEnvironment.Current()).Resolve(From);
+        ResolvedSshTarget target = new SshTargetResolver(SshEnvironment.Current(), stopping: WorkToken).Resolve(From);
         foreach (string? version in (string?[]?)KubernetesVersion ?? [null])
         {
             IReadOnlyList<EtcdImageReference> images = await HostKubeadm.ImagesAsync(

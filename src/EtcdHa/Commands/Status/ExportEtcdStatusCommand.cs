@@ -173,7 +173,7 @@ public sealed class ExportEtcdStatusCommand : AsyncCmdlet
     {
         EtcdTopology topology = _clusters[0].Topology;
         var bundle = new SupportBundle(_clusters[0]);
-        SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
+        SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase, WorkToken);
         ISshConnector connector = _connections!.Connector(pipeline, ListedHosts.NamesIn(topology));
         await using var hosts = new ClusterHosts(connector, member => targets.Resolve(member, topology));
         await Task.WhenAll(topology.Members.Select(member => bundle.AddHostAsync(hosts, member, cancellationToken)));

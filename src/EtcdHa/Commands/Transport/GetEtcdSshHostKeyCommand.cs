@@ -94,7 +94,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
 
     private protected override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
-        var resolver = new SshTargetResolver(SshEnvironment.Current());
+        var resolver = new SshTargetResolver(SshEnvironment.Current(), stopping: WorkToken);
         using SshConnectionLease connections = SshConnectionLease.Unshared();
         ISshConnector hops = connections.Connector(pipeline, hosts: []);
         await HostFanOut.RunAsync(

@@ -175,8 +175,8 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
 
     /// <summary>
     /// The OpenSSH configuration file to read for this host. Specify the word "none" to read no file. EtcdHa uses only the keywords in the
-    /// file that control connecting and logging in. If the file sets an unsupported keyword for this host, such as ProxyCommand, EtcdHa
-    /// reports an error.
+    /// file that control connecting and logging in. It runs no command from this file. ProxyCommand, Match exec and KnownHostsCommand work
+    /// only in ~/.ssh/config, the system's ssh_config, and the files that they include.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "~/.ssh/config")]
     public string? ConfigFile { get; set; }

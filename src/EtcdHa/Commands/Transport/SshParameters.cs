@@ -50,8 +50,9 @@ internal static class SshParameters
     public static EtcdSshTarget[]? JumpHosts(EtcdSshTarget[]? hosts) =>
         hosts is [{ } only] && only.ToString().Equals("none", StringComparison.OrdinalIgnoreCase) ? [] : hosts;
 
-    public static SshTargetResolver Targets(PSCredential? credential, SecureString? sudoPassword, SecureString? keyPassphrase) =>
-        new(SshEnvironment.Current(), new SshSecrets(credential?.UserName, credential?.Password, sudoPassword, keyPassphrase));
+    public static SshTargetResolver Targets(
+        PSCredential? credential, SecureString? sudoPassword, SecureString? keyPassphrase, CancellationToken stopping) =>
+        new(SshEnvironment.Current(), new SshSecrets(credential?.UserName, credential?.Password, sudoPassword, keyPassphrase), stopping);
 
     /// <summary>Returns a connector that reuses the connections of the pipeline.</summary>
     /// <param name="hosts">The hosts that the operator has listed or named. The connector refuses all others.</param>

@@ -35,13 +35,13 @@ public sealed class GetEtcdSshHostKeyTests : IDisposable
     }
 
     [Fact]
-    public void An_unsupported_SSH_configuration_is_an_error()
+    public void A_ProxyCommand_in_a_named_SSH_configuration_is_an_error()
     {
         using TemporaryFolder folder = new();
         File.WriteAllText(Path.Combine(folder.Path, "config"), "Host h\n  ProxyCommand nc %h %p\n");
 
         Assert.Equal(
-            "SshConfigUnsupported,EtcdHa.Commands.GetEtcdSshHostKeyCommand",
+            "SshConfigCommandNotAllowed,EtcdHa.Commands.GetEtcdSshHostKeyCommand",
             Assert.Single(_session.Invoke($"New-EtcdSshTarget h -ConfigFile '{folder.Path}/config' | Get-EtcdSshHostKey").Errors)
                 .FullyQualifiedErrorId);
     }

@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using EtcdHa.Core.Transport.Ssh.Commands;
 
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
@@ -18,6 +20,15 @@ internal sealed record SshConfigQuery(string Host, string? UserName, string Loca
 
     /// <summary>Looks up an environment variable for <c>${NAME}</c> in a path. Returns null if the variable is not set.</summary>
     public Func<string, string?> Variable { get; init; } = _ => null;
+
+    /// <summary>The port if it is already set; null if ssh_config may set it.</summary>
+    public int? Port { get; init; }
+
+    /// <summary>For <c>Match localnetwork</c>.</summary>
+    public Func<IEnumerable<IPAddress>> LocalAddresses { get; init; } = () => [];
+
+    /// <summary>Null if the files may not run commands, because a topology can name them.</summary>
+    public SshCommandHistory? Commands { get; init; }
 }
 
 /// <summary>The arguments of an ssh_config keyword, with their file and line.</summary>
@@ -28,6 +39,7 @@ internal sealed record SshConfigValue(IReadOnlyList<string> Arguments, string Pa
     public string Text => Arguments[0];
     public string Location => string.Create(CultureInfo.InvariantCulture, $"{Path}:{Line}");
     public bool IsNone => Text.Equals("none", StringComparison.OrdinalIgnoreCase);
+    public bool IsYes => Text.ToLowerInvariant() is "yes" or "true";
 }
 
 /// <summary>
@@ -42,6 +54,8 @@ internal sealed class SshConfig(SshConfigQuery query)
 
     /// <summary>The keyword <c>HostName</c> with <c>%h</c> expanded, or else the name that the user gave; in lower case.</summary>
     public string HostName => (First("HostName") is { } value ? ExpandHostName(value) : query.Host).ToLowerInvariant();
+
+    public int? Port => First("Port") is { } value ? int.Parse(value.Text, CultureInfo.InvariantCulture) : null;
 
     /// <summary>Null if the keyword is not set.</summary>
     /// <param name="keyword">The keyword, spelled as in ssh_config(5).</param>
@@ -74,21 +88,22 @@ internal sealed class SshConfig(SshConfigQuery query)
         string path = text == "~" || text.StartsWith("~/", StringComparison.Ordinal) || text.StartsWith("~\\", StringComparison.Ordinal)
             ? query.HomeDirectory + text[1..]
             : text;
-        return ExpandTokens(path, value, Token, query.Variable);
-
-        string? Token(char token) => token switch
-        {
-            'd' => query.HomeDirectory,
-            'u' => query.LocalUser,
-            'i' => query.LocalUserId,
-            'l' => query.LocalHost,
-            'L' => query.LocalHost.Split('.')[0],
-            'k' => First("HostKeyAlias")?.Text.ToLowerInvariant() ?? query.Host,
-            'j' => JumpHost(),
-            'C' when First("ProxyJump") is null => ConnectionHash(userName, port),
-            _ => HostToken(token, userName, port),
-        };
+        return ExpandTokens(path, value, token => Token(token, userName, port), query.Variable);
     }
+
+    /// <summary>Returns the value of a percent token; null if the token is not supported.</summary>
+    public string? Token(char token, string userName, int port) => token switch
+    {
+        'd' => query.HomeDirectory,
+        'u' => query.LocalUser,
+        'i' => query.LocalUserId,
+        'l' => query.LocalHost,
+        'L' => query.LocalHost.Split('.')[0],
+        'k' => First("HostKeyAlias")?.Text.ToLowerInvariant() ?? query.Host,
+        'j' => JumpHost(),
+        'C' when First("ProxyJump") is null => ConnectionHash(userName, port),
+        _ => HostToken(token, userName, port),
+    };
 
     /// <summary>Expands the percent tokens that describe the host.</summary>
     /// <inheritdoc cref="ExpandPath"/>
@@ -99,7 +114,12 @@ internal sealed class SshConfig(SshConfigQuery query)
     public static EtcdSshConfigException Invalid(SshConfigValue value, string reason) =>
         new(EtcdError.SshConfigInvalid, value.Location, reason) { Subject = value.Location };
 
-    private static string ExpandTokens(string text, SshConfigValue value, Func<char, string?> token, Func<string, string?>? variable = null)
+    public static EtcdSshConfigException CommandNotAllowed(string location, string keyword) =>
+        new(EtcdError.SshConfigCommandNotAllowed, location, keyword);
+
+    /// <param name="token">Returns null for a token that is not supported.</param>
+    /// <param name="variable">Null to leave <c>${NAME}</c> as it is.</param>
+    public static string ExpandTokens(string text, SshConfigValue value, Func<char, string?> token, Func<string, string?>? variable = null)
     {
         StringBuilder filled = new();
         for (int i = 0; i < text.Length; i++)
@@ -126,9 +146,9 @@ internal sealed class SshConfig(SshConfigQuery query)
             }
 
             i++;
-            char name = i < text.Length ? text[i] : '\0';
+            char name = i < text.Length ? text[i] : ' ';
             filled.Append(name == '%' ? "%"
-                : token(name) ?? throw Invalid(value, $"'{text}' contains an unsupported % token; write %% for a literal percent sign"));
+                : token(name) ?? throw Invalid(value, $"the token %{name} is not supported here; write %% for a literal percent sign"));
         }
 
         return filled.ToString();

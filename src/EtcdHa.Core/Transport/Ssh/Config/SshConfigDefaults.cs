@@ -1,4 +1,4 @@
-using System.Globalization;
+using EtcdHa.Core.Transport.Ssh.Commands;
 using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Config;
@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 /// The typed ssh_config settings of a host; each is null if ssh_config does not set it. A setting that cannot be honored causes an error
 /// and is never silently ignored.
 /// </summary>
-internal sealed class SshConfigDefaults(SshConfig config)
+internal sealed class SshConfigDefaults(SshConfig config, SshConfigQuery query)
 {
     private const string None = "none";
 
@@ -16,7 +16,7 @@ internal sealed class SshConfigDefaults(SshConfig config)
 
     public string HostName => config.HostName;
     public string? UserName => config.First("User")?.Text;
-    public int? Port => config.First("Port") is { } value ? int.Parse(value.Text, CultureInfo.InvariantCulture) : null;
+    public int? Port => config.Port;
 
     /// <c>ask</c> and <c>no</c> also map to Strict, because EtcdHa never prompts for a host key and never skips its verification.
     public EtcdHostKeyPolicy? HostKeyPolicy => StrictHostKeyChecking switch
@@ -77,6 +77,8 @@ internal sealed class SshConfigDefaults(SshConfig config)
         : SshConfigJump.Parse(config.ExpandTokens(value.Text, value, _userName, _port))
             ?? throw SshConfig.Invalid(value, $"'{value.Text}' is not a list of {SshConfigJump.Form}");
 
+    public SshConfigCommands Commands => new(config, query, _userName, _port);
+
     public IReadOnlyList<string> Notices => StrictHostKeyChecking is "no" or "off" or "false"
         ? [.. config.Notices, config.First("StrictHostKeyChecking")!.Location
             + $": StrictHostKeyChecking {StrictHostKeyChecking} is ignored; only known host keys are accepted"]
@@ -84,23 +86,27 @@ internal sealed class SshConfigDefaults(SshConfig config)
 
     private string? StrictHostKeyChecking => config.First("StrictHostKeyChecking")?.Text.ToLowerInvariant();
 
-    /// <param name="areJumpHostsDecided">Whether the jump hosts were specified elsewhere, so that ProxyJump and ProxyCommand are
-    /// ignored.</param>
+    /// <param name="userName">Null if ssh_config may set it, like the port.</param>
+    /// <param name="history">Runs the commands of the user's and the system's files. A file that the target names runs none.</param>
     public static SshConfigDefaults Read(
-        SshEnvironment environment, EtcdSshTarget target, string? userName, bool areJumpHostsDecided, Func<string, string> expand)
+        SshEnvironment environment, EtcdSshTarget target, string? userName, int? port, SshCommandHistory history,
+        Func<string, string> expand)
     {
+        bool isUsers = target.ConfigFile is null;
         SshConfigQuery query = new(target.HostName, userName, environment.UserName, environment.HomeDirectory)
         {
             Variable = environment.Variable,
             LocalHost = environment.LocalHost,
             LocalUserId = environment.LocalUserId,
+            LocalAddresses = environment.LocalAddresses,
+            Port = port,
+            Commands = isUsers ? history : null,
         };
         if (None.Equals(target.ConfigFile, StringComparison.OrdinalIgnoreCase))
         {
-            return new SshConfigDefaults(new SshConfig(query));
+            return new SshConfigDefaults(new SshConfig(query), query);
         }
 
-        bool isUsers = target.ConfigFile is null;
         string path = isUsers ? Path.Combine(environment.HomeDirectory, ".ssh", "config") : expand(target.ConfigFile!);
         if (!isUsers && !environment.FileExists(path))
         {
@@ -109,17 +115,10 @@ internal sealed class SshConfigDefaults(SshConfig config)
 
         SshConfig found = environment.ConfigFiles is { } files
             ? SshConfigReader.Read(path, isUsers ? environment.SystemConfigFile : null, query, files) : new(query);
-        if (!areJumpHostsDecided)
-        {
-            Refuse(found, "ProxyCommand");
-        }
-
-        // ssh adds this command's output to known_hosts, so ignoring it could make EtcdHa trust different host keys than ssh does.
-        Refuse(found, "KnownHostsCommand");
-        return new SshConfigDefaults(found);
+        return new SshConfigDefaults(found, query);
     }
 
-    /// <summary>Sets the values of the tokens %r and %p. Call it before reading a path or a jump host, which can contain them.</summary>
+    /// <summary>Sets the values of the tokens %r and %p. Call it before reading a path, a jump host or a command.</summary>
     public void Complete(string userName, int port)
     {
         _userName = userName;
@@ -135,14 +134,6 @@ internal sealed class SshConfigDefaults(SshConfig config)
         { } value => value.Arguments.Where(path => !SshPaths.IsNullDevice(path)).Select(path => File(path, value)),
     };
 
-    private static void Refuse(SshConfig found, string keyword)
-    {
-        if (found.First(keyword) is { IsNone: false, Location: var place })
-        {
-            throw new EtcdSshConfigException(EtcdError.SshConfigUnsupported, place, keyword) { Subject = place };
-        }
-    }
-
     private IEnumerable<string> Files(IReadOnlyList<SshConfigValue> values) =>
         values.Where(value => !value.IsNone).Select(value => File(value.Text, value)).Distinct();
 
@@ -155,7 +146,7 @@ internal sealed class SshConfigDefaults(SshConfig config)
             : throw SshConfig.Invalid(value, $"the path '{text}' is neither absolute nor under ~");
     }
 
-    private bool? Flag(string keyword) => config.First(keyword) is { } value ? value.Text.ToLowerInvariant() is "yes" or "true" : null;
+    private bool? Flag(string keyword) => config.First(keyword)?.IsYes;
 
     private TimeSpan? Time(string keyword) => config.First(keyword) is { } value ? SshConfigKeyword.Time(value.Text) : null;
 }

@@ -67,7 +67,7 @@ internal sealed record SshConfigKeyword(string Name, string Form, Func<string, b
         string[] words =
         [
             "HostName", "User", "HostKeyAlias", "IdentityFile", "CertificateFile", "RevokedHostKeys",
-            "UserKnownHostsFile", "GlobalKnownHostsFile", "ProxyCommand", "KnownHostsCommand",
+            "UserKnownHostsFile", "GlobalKnownHostsFile", "ProxyCommand", "KnownHostsCommand", "Tag",
         ];
         SshConfigKeyword[] all =
         [
@@ -83,6 +83,7 @@ internal sealed record SshConfigKeyword(string Name, string Form, Func<string, b
             new("PubkeyAuthentication", "non-empty", text => text.Length > 0),
             new("PreferredAuthentications", "non-empty", text => text.Length > 0),
             new("PKCS11Provider", "non-empty", text => text.Length > 0),
+            new("ProxyUseFdpass", "yes or no", text => flags.Contains(text, StringComparer.OrdinalIgnoreCase)),
             new("HashKnownHosts", "yes or no", text => flags.Contains(text, StringComparer.OrdinalIgnoreCase)),
             new("StrictHostKeyChecking", "yes, accept-new, ask or no", text => checking.Contains(text, StringComparer.OrdinalIgnoreCase)),
             new("ConnectTimeout", "a time of at most 24 days, such as 30 (seconds) or 1m30s", text => Time(text) is not null),

@@ -42,10 +42,14 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
             throw new FormatException($"the keyword {keyword} has no argument");
         }
 
-        return new SshConfigLine(keyword.ToLowerInvariant(), rest, Split(rest));
+        return new SshConfigLine(keyword.ToLowerInvariant(), rest, Split(rest, hasComment: true));
     }
 
-    private static List<string> Split(string text)
+    /// <summary>Splits a command into its arguments. It has no comment.</summary>
+    /// <exception cref="FormatException">A quotation mark is not closed.</exception>
+    public static List<string> SplitCommand(string text) => Split(text, hasComment: false);
+
+    private static List<string> Split(string text, bool hasComment)
     {
         List<string> words = [];
         int i = 0;
@@ -57,7 +61,7 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
             }
 
             // "#" starts a comment only at the beginning of a word.
-            if (i == text.Length || text[i] == '#')
+            if (i == text.Length || (hasComment && text[i] == '#'))
             {
                 return words;
             }

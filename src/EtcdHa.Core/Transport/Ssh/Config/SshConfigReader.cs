@@ -2,7 +2,7 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 
 internal interface ISshConfigFiles
 {
-    /// <param name="isUsers">Whether this is the user's own ssh_config, which is rejected if other users can write to it.</param>
+    /// <param name="isUsers">Whether the file is rejected if other users can write to it, as the user's own ssh_config is.</param>
     /// <returns>Null if the file does not exist.</returns>
     /// <exception cref="EtcdSshConfigException"><c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>.</exception>
     string? Read(string path, bool isUsers);
@@ -31,15 +31,17 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
     private bool _isUsers;
     private string _folder = "";
     private int _fileCount;
-    private bool _isFinalPass;
     private bool _wantsFinalPass;
+
+    private SshConfigMatch Matcher => field ??= new(query, _config);
 
     /// <param name="path">A missing file is treated as empty.</param>
     /// <param name="systemPath">The system-wide ssh_config, which ssh reads after <c>~/.ssh/config</c>. Null if the user specified a file,
     /// because ssh then reads only that one.</param>
     /// <exception cref="EtcdSshConfigException"><c>SshConfigInvalid</c>: a line is malformed; <c>SshConfigMatchUnsupported</c>: a relevant
     /// line is in a Match block that EtcdHa cannot evaluate; <c>SshConfigUnreadable</c> or <c>SshConfigWritableByOthers</c> for any of the
-    /// files.</exception>
+    /// files; <c>SshConfigCommandNotAllowed</c>, <c>SshConfigCommandFailed</c> or <c>SshConfigTokenUnsafe</c> for a <c>Match
+    /// exec</c>.</exception>
     public static SshConfig Read(string path, string? systemPath, SshConfigQuery query, ISshConfigFiles files)
     {
         SshConfigReader reader = new(files, query);
@@ -47,7 +49,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         if (reader._wantsFinalPass)
         {
             // After "Match final", ssh reads all files a second time. The values of the first pass take precedence.
-            reader._isFinalPass = true;
+            reader.Matcher.IsFinalPass = true;
             reader.Pass(path, systemPath);
         }
 
@@ -70,7 +72,8 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
 
     private void File(string path, int depth, SshConfigBlock outer)
     {
-        if (files.Read(path, _isUsers) is not { } text)
+        // As in ssh, the permissions of the system's includes are checked too, because they can run commands.
+        if (files.Read(path, _isUsers || (depth > 0 && query.Commands is not null)) is not { } text)
         {
             return;
         }
@@ -99,11 +102,11 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         switch (line.Keyword)
         {
             case "host":
-                return Within(outer, SshConfigMatch.Host(line, query.Host));
+                return Matcher.Host(line, outer);
             case "match":
                 _wantsFinalPass |= line.Arguments.Any(
                     argument => argument.TrimStart('!').Equals("final", StringComparison.OrdinalIgnoreCase));
-                return Within(outer, SshConfigMatch.Match(line, value.Location, query, _config, _isFinalPass));
+                return Matcher.Match(line, value, outer);
             case "include":
                 Include(line, value, depth, block);
                 return block;
@@ -111,7 +114,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
 
         if (SshConfigKeyword.Find(line.Keyword) is not { } keyword)
         {
-            if (block.Applies && !_isFinalPass)
+            if (block.Applies && !Matcher.IsFinalPass)
             {
                 _config.Notices.Add($"{value.Location}: {line.Keyword} is not used");
             }
@@ -122,6 +125,11 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         value = value with { Arguments = Arguments(keyword, line) };
         if (block.Applies && _config.AcceptsValue(keyword))
         {
+            if (block.Undecided == SshConfigMatch.Exec)
+            {
+                throw SshConfig.CommandNotAllowed(block.Location, "Match exec");
+            }
+
             if (block.Undecided is not null)
             {
                 throw new EtcdSshConfigException(
@@ -137,16 +145,18 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         return block;
     }
 
-    // A block in an included file (inner) applies only if the block with the Include line (outer) does too.
-    private static SshConfigBlock Within(SshConfigBlock outer, SshConfigBlock inner) =>
-        !outer.Applies || !inner.Applies ? new SshConfigBlock(false) : outer.Undecided is not null ? outer : inner;
-
     private static IReadOnlyList<string> Arguments(SshConfigKeyword keyword, SshConfigLine line)
     {
         if (keyword.TakesRest)
         {
             // ssh reads the ProxyJump value only up to the first whitespace or comment.
             string rest = keyword.Name == "ProxyJump" ? line.Rest.Split(JumpEnd)[0] : line.Rest;
+            if (keyword.Name == "KnownHostsCommand")
+            {
+                // Reports an open quotation mark after a #, which is no comment here.
+                SshConfigLine.SplitCommand(rest);
+            }
+
             return keyword.IsValid(rest)
                 ? [rest]
                 : throw new FormatException($"the value of {keyword.Name} must be {keyword.Form}, but is '{rest}'");

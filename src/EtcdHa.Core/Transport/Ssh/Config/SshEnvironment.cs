@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Runtime.InteropServices;
 
 namespace EtcdHa.Core.Transport.Ssh.Config;
@@ -18,6 +19,12 @@ internal sealed record SshEnvironment(
     public Func<string, string?> Variable { get; init; } = _ => null;
 
     public string LocalHost { get; init; } = "";
+
+    /// <summary>The addresses of the network interfaces that are up.</summary>
+    public Func<IEnumerable<IPAddress>> LocalAddresses { get; init; } = () => [];
+
+    /// <summary>Whether a program that EtcdHa starts can prompt the user.</summary>
+    public bool HasTerminal { get; init; }
 
     /// <summary>The local user ID; 0 on Windows, as in OpenSSH for Windows.</summary>
     public string LocalUserId { get; init; } = "0";
@@ -45,11 +52,19 @@ internal sealed record SshEnvironment(
         {
             Variable = Environment.GetEnvironmentVariable,
             LocalHost = Dns.GetHostName(),
+            LocalAddresses = CurrentAddresses,
+            HasTerminal = !Console.IsInputRedirected,
             LocalUserId = OperatingSystem.IsWindows() ? "0" : RealUser().ToString(CultureInfo.InvariantCulture),
             DefaultAgent = OperatingSystem.IsWindows() ? WindowsAgent : null,
             ConfigFiles = new SshConfigFiles(),
         };
     }
+
+    // Loopback and VPN interfaces often have the status Unknown.
+    private static IEnumerable<IPAddress> CurrentAddresses() => NetworkInterface.GetAllNetworkInterfaces()
+        .Where(adapter => adapter.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown)
+        .SelectMany(adapter => adapter.GetIPProperties().UnicastAddresses)
+        .Select(unicast => unicast.Address);
 
     // .NET ignores USERPROFILE on Windows. Reading it lets a test or a job override the home folder, as HOME does on Unix.
     private static string CurrentHome()

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Commands;
 using EtcdHa.Core.Transport.Ssh.Jump;
 using EtcdHa.Core.Transport.Ssh.Target;
 
@@ -19,12 +20,15 @@ internal sealed class SilentHosts(ISshConnector connector) : ISshConnector, IDis
     /// <summary>Has the SSH ports, and the etcd ports that the command's route adds.</summary>
     public SilentPorts Ports { get; } = new();
 
-    public static string PortOf(ResolvedSshTarget target) => target.ToPath();
+    // One ProxyCommand line can lead to different hosts of the same HostName, with %n.
+    public static string PortOf(ResolvedSshTarget target)
+        => target.ProxyCommand is null ? target.ToPath() : $"{target.ToPath()} for {target.Name}";
 
     /// <summary>Checks whether a connection has failed without any sign of sshd.</summary>
     public static bool IsUnreachable(EtcdHaException error) => error is EtcdSshException
     {
-        Id: EtcdError.SshNoAnswer or EtcdError.SshConnectTimeout or EtcdError.SshHostUnreachable or EtcdError.SshUnreachableFromJumpHost,
+        Id: EtcdError.SshNoAnswer or EtcdError.SshConnectTimeout or EtcdError.SshHostUnreachable or EtcdError.SshUnreachableFromJumpHost
+            or EtcdError.SshProxyCommandFailed,
         IsLoginSlow: false,
     };
 
@@ -46,7 +50,11 @@ internal sealed class SilentHosts(ISshConnector connector) : ISshConnector, IDis
             }
 
             // The kernel of a frozen host accepts connections, so after a timeout only sshd's greeting shows that the host is back.
-            Ports.Add(PortOf(target), e, token => ProbeAsync(target, needsGreeting: e.Id == EtcdError.SshConnectTimeout, token));
+            bool needsGreeting = e.Id == EtcdError.SshConnectTimeout;
+
+            // A proxy may log in to a gateway each time. That takes longer than a TCP connection, and must not be repeated as often.
+            TimeSpan? probeTime = target.ProxyCommand is null ? null : DefaultLimit;
+            Ports.Add(PortOf(target), e, token => ProbeAsync(target, needsGreeting, token), probeTime);
             throw;
         }
     }
@@ -125,18 +133,23 @@ internal sealed class SilentHosts(ISshConnector connector) : ISshConnector, IDis
     }
 
     // A jump host cannot be made to give up an attempt, and repeated attempts would all arrive when the host returns. So its attempt has
-    // no time limit.
+    // no time limit. The same goes for the gateway of a proxy.
     private async Task<bool> ProbeAsync(ResolvedSshTarget target, bool needsGreeting, CancellationToken cancellationToken)
     {
-        if (target.JumpHosts.Count == 0)
+        if (target.IsDirect)
         {
             return await SilentPorts.ConnectsAsync(target.HostName, target.Port, AwaitGreetingAsync, cancellationToken);
         }
 
-        ResolvedSshTarget jumpHost = SshJumps.LastHopOf(target);
         try
         {
-            await using ISshTransport hop = await ConnectAsync(jumpHost, cancellationToken);
+            if (target.ProxyCommand is not null)
+            {
+                await ProxyCommandStream.AwaitGreetingAsync(target, cancellationToken);
+                return true;
+            }
+
+            await using ISshTransport hop = await ConnectAsync(SshJumps.LastHopOf(target), cancellationToken);
             await using Stream host = await hop.ConnectAsync(target.HostName, target.Port, cancellationToken);
             await AwaitGreetingAsync(host);
             return true;

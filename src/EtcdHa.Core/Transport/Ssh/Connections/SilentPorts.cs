@@ -29,9 +29,11 @@ internal sealed class SilentPorts : IDisposable
     public Exception? ErrorOf(string port) => _silent.GetValueOrDefault(port)?.Error;
 
     /// <summary>Does nothing if the port is already known to be silent.</summary>
-    public void Add(string port, Exception error, Probe probe)
+    /// <param name="probeTime">The time that a probe needs, which is also the least time between two probes. The default is
+    /// <see cref="ProbeTime"/>.</param>
+    public void Add(string port, Exception error, Probe probe, TimeSpan? probeTime = null)
     {
-        var entry = new Entry(port, error, probe);
+        var entry = new Entry(port, error, probe, probeTime ?? ProbeTime);
         if (_silent.TryAdd(port, entry))
         {
             _ = WatchAsync(entry);
@@ -43,11 +45,11 @@ internal sealed class SilentPorts : IDisposable
 
     /// <summary>Runs a probe until the command ends, but waits only for <see cref="ProbeTime"/>.</summary>
     public Task<bool> AnswersAsync(Probe probe, CancellationToken cancellationToken)
-        => WithinProbeTimeAsync(probe(_closing.Token), cancellationToken);
+        => WithinProbeTimeAsync(probe(_closing.Token), ProbeTime, cancellationToken);
 
     /// <summary>Probes all silent ports now. Call it where a decision must not rest on anything that was observed earlier.</summary>
     public Task ProbeAgainAsync(CancellationToken cancellationToken)
-        => Task.WhenAll(_silent.Values.Select(entry => WithinProbeTimeAsync(ProbeAsync(entry), cancellationToken)));
+        => Task.WhenAll(_silent.Values.Select(entry => WithinProbeTimeAsync(ProbeAsync(entry), entry.ProbeTime, cancellationToken)));
 
     public void Dispose() => _closing.Cancel();
 
@@ -74,9 +76,9 @@ internal sealed class SilentPorts : IDisposable
         }
     }
 
-    private static async Task<bool> WithinProbeTimeAsync(Task<bool> probe, CancellationToken cancellationToken)
+    private static async Task<bool> WithinProbeTimeAsync(Task<bool> probe, TimeSpan time, CancellationToken cancellationToken)
     {
-        await ((Task)probe.WaitAsync(ProbeTime, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)probe.WaitAsync(time, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         return probe is { IsCompletedSuccessfully: true, Result: true };
     }
@@ -85,7 +87,7 @@ internal sealed class SilentPorts : IDisposable
     {
         while (!_closing.IsCancellationRequested && ReferenceEquals(_silent.GetValueOrDefault(entry.Port), entry))
         {
-            await Task.WhenAll(ProbeAsync(entry), Task.Delay(ProbeTime, _closing.Token))
+            await Task.WhenAll(ProbeAsync(entry), Task.Delay(entry.ProbeTime, _closing.Token))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -106,5 +108,5 @@ internal sealed class SilentPorts : IDisposable
         return true;
     }
 
-    private sealed record Entry(string Port, Exception Error, Probe Probe);
+    private sealed record Entry(string Port, Exception Error, Probe Probe, TimeSpan ProbeTime);
 }

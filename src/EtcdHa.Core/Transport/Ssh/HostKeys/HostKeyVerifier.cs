@@ -133,6 +133,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         {
             case HostKeyStatus.Trusted:
                 return;
+            case HostKeyStatus.Changed when verdict.Entry!.IsFromCommand:
+                throw Error(EtcdError.SshHostKeyNotFromCommand, target.ToString(), key.Type, key.Fingerprint, verdict.Entry.Path);
             case HostKeyStatus.Changed:
                 throw Error(EtcdError.SshHostKeyChanged, target.ToString(), key.Type, key.Fingerprint,
                     verdict.Entry!.Key.Type, verdict.Entry.Key.Fingerprint, verdict.Entry.Location,

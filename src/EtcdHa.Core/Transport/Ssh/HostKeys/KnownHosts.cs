@@ -18,6 +18,9 @@ internal sealed record HostKeyVerdict(HostKeyStatus Status, KnownHostsEntry? Ent
 /// <summary>All known_hosts files, searched as in OpenSSH: the files form one list, and revocations take precedence.</summary>
 internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
 {
+    /// <summary>Its lines follow those of the files. Every lookup may run it, and throw its errors.</summary>
+    public KnownHostsCommand? Command { get; init; }
+
     /// <summary>
     /// Checks a plain key as OpenSSH does (hostfile.c, check_hostkeys_by_key_or_type). A host that has no entry with its port is looked up
     /// again without the port. That second lookup never results in Changed (sshconnect.c, check_host_key).
@@ -44,9 +47,8 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
     }
 
     /// <summary>A host is asked for its certificate only if known_hosts lists a CA for it.</summary>
-    public bool HasCa(KnownHostsName name) => Files.SelectMany(file => file.Entries).Any(entry =>
-        entry.Marker == KnownHostsMarker.CertificateAuthority
-        && (entry.Matches(name.Text) || (name.WithoutPort is { } plain && entry.Matches(plain))));
+    public bool HasCa(KnownHostsName name) => EntriesOf(name.Text).Concat(name.WithoutPort is { } plain ? EntriesOf(plain) : [])
+        .Any(entry => entry.Marker == KnownHostsMarker.CertificateAuthority);
 
     /// <summary>
     /// The types of the host's keys, without CA keys. The handshake prefers them, so that the host presents a key that can be verified.
@@ -59,7 +61,7 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
 
     private HostKeyVerdict CheckName(string name, SshHostKey key)
     {
-        List<KnownHostsEntry> entries = EntriesOf(name);
+        List<KnownHostsEntry> entries = EntriesOf(name, key, key.Fingerprint);
         KnownHostsEntry? revoked = entries.Find(entry => entry.Marker == KnownHostsMarker.Revoked && entry.Key.Equals(key));
         if (revoked is not null)
         {
@@ -80,7 +82,7 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
 
     private HostKeyVerdict CheckCa(string name, SshCertificate certificate)
     {
-        List<KnownHostsEntry> entries = EntriesOf(name);
+        List<KnownHostsEntry> entries = EntriesOf(name, SshHostKey.FromBlob(certificate.Blob.Span), certificate.Key.Fingerprint);
         KnownHostsEntry? revoked = entries.Find(entry =>
             entry.Marker == KnownHostsMarker.Revoked && (entry.Key.Equals(certificate.Key) || entry.Key.Equals(certificate.Ca)));
         KnownHostsEntry? ca = entries.Find(entry =>
@@ -92,5 +94,9 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
     private HashSet<string> TypesOf(string name) =>
         [.. EntriesOf(name).Where(entry => entry.Marker == KnownHostsMarker.None).Select(entry => entry.Key.Type)];
 
-    private List<KnownHostsEntry> EntriesOf(string name) => [.. Files.SelectMany(file => file.Entries).Where(entry => entry.Matches(name))];
+    private List<KnownHostsEntry> EntriesOf(string name, SshHostKey? presented = null, string? fingerprint = null)
+    {
+        IEnumerable<KnownHostsEntry> printed = Command?.EntriesOf(name, presented, fingerprint) ?? [];
+        return [.. Files.SelectMany(file => file.Entries).Concat(printed).Where(entry => entry.Matches(name))];
+    }
 }

@@ -30,7 +30,10 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
 
     private static readonly char[] Blank = [' ', '\t'];
 
-    public string Location => string.Create(CultureInfo.InvariantCulture, $"{Path}:{Line}");
+    /// <summary>Whether a KnownHostsCommand has printed the line. <see cref="Path"/> then describes that command.</summary>
+    public bool IsFromCommand { get; init; }
+
+    public string Location => string.Create(CultureInfo.InvariantCulture, $"{Path}{(IsFromCommand ? ", output line " : ":")}{Line}");
 
     /// <summary>Parses one line of a known_hosts file in the same way as OpenSSH (hostkeys_foreach_file in hostfile.c).</summary>
     /// <param name="line">The line without its line feed. Each character stands for one byte of the file. Text after a NUL character is

@@ -13,7 +13,8 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 internal sealed record KnownHostsName(string Text, string? WithoutPort)
 {
     // Characters that OpenSSH refuses to write into known_hosts (sshconnect.c, check_host_key), because they have a special meaning there.
-    private static readonly SearchValues<char> Unrecordable = SearchValues.Create("@?*#[]|'\"\\, \t\r\n\0!");
+    // The signs of a command are refused too, because a topology can name ssh_config as its known_hosts file.
+    private static readonly SearchValues<char> Unrecordable = SearchValues.Create("@?*#[]|'\"\\, \t\r\n\0!=;$&`<>()");
 
     /// <summary>Whether the name can be written to known_hosts.</summary>
     public bool IsRecordable => !(WithoutPort ?? Text).AsSpan().ContainsAny(Unrecordable);

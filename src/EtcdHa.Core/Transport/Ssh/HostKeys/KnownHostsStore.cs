@@ -24,11 +24,22 @@ internal static class KnownHostsStore
     /// <exception cref="EtcdSshHostKeyException"><c>SshKnownHostsUnreadable</c>: a file exists but cannot be read or exceeds 16 MiB. The
     /// file is not skipped, because it might revoke a key. <c>SshRevokedKeysInvalid</c>: a list of revoked keys is missing or
     /// invalid.</exception>
-    public static KnownHosts Load(ResolvedSshTarget target) => new(
-    [
-        .. target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? [] : target.KnownHostsFiles.Select(LoadKnown).OfType<KnownHostsFile>(),
-        .. target.RevokedHostKeysFiles.Select(LoadRevoked),
-    ]);
+    /// <exception cref="EtcdSshConfigException">The KnownHostsCommand has failed.</exception>
+    public static KnownHosts Load(ResolvedSshTarget target, CancellationToken cancellationToken)
+    {
+        KnownHostsCommand? command = target.KnownHostsCommand is null ? null : new(target, cancellationToken);
+
+        // Run the command now, so that its failure leaves no connection open.
+        command?.EntriesOf(target.KnownHostsName.Text, null, null);
+        return new KnownHosts(
+        [
+            .. target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? [] : target.KnownHostsFiles.Select(LoadKnown).OfType<KnownHostsFile>(),
+            .. target.RevokedHostKeysFiles.Select(LoadRevoked),
+        ])
+        {
+            Command = command,
+        };
+    }
 
     /// <summary>
     /// Locks and rereads the file before appending, because another process may have added a key for the same host. ssh ignores the lock,

@@ -25,7 +25,7 @@ internal static class SshHostKeyScanner
     public static async Task<IReadOnlyList<EtcdSshHostKey>> ScanAsync(
         ResolvedSshTarget target, ISshConnector hops, CancellationToken cancellationToken)
     {
-        KnownHosts knownHosts = KnownHostsStore.Load(target);
+        KnownHosts knownHosts = KnownHostsStore.Load(target, cancellationToken);
         HostCertificateCheck check = new(target, knownHosts, TimeProvider.System);
         SshJumps jumps = new(hops);
         SortedDictionary<int, SshHostKey> keys = [];
@@ -152,10 +152,11 @@ internal static class SshHostKeyScanner
         }
         catch (Exception e)
         {
+            route?.Command?.Dispose();
             cancellationToken.ThrowIfCancellationRequested();
             if (!presented.Task.IsCompleted)
             {
-                throw await SshErrors.ConnectingAsync(e, target, null, null, connection, jumps, cancellationToken);
+                throw await SshErrors.ConnectingAsync(e, target, null, null, connection, jumps, route?.Command, cancellationToken);
             }
 
             // The error is expected: the scanner aborts the handshake as soon as it has the host's key and signature.

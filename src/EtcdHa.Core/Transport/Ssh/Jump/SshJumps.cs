@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Commands;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.SshNet;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -24,10 +25,15 @@ internal sealed class SshJumps(ISshConnector hops)
     public TimeSpan SilenceOfLastHop(ResolvedSshTarget target) => hops.SilenceOf(LastHopOf(target));
 
     /// <param name="forwarding">Called when the last jump host starts to connect to the target.</param>
-    /// <returns>The route, which the caller must dispose of; null if the host has no jump host.</returns>
+    /// <returns>The route, which the caller must dispose of; null if the host has no jump host and no ProxyCommand.</returns>
     /// <exception cref="EtcdSshException">Connecting to the last jump host failed, or that jump host cannot reach the target.</exception>
     public async Task<SshRoute?> OpenAsync(ResolvedSshTarget target, CancellationToken cancellationToken, Action? forwarding = null)
     {
+        if (target.ProxyCommand is not null)
+        {
+            return new SshRoute(null, await ProxyCommandStream.StartAsync(target, cancellationToken));
+        }
+
         if (target.JumpHosts.Count == 0)
         {
             return null;

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Commands;
 using EtcdHa.Core.Transport.Ssh.SshNet;
 using EtcdHa.Core.Transport.Ssh.Target;
 using Renci.SshNet;
@@ -7,21 +8,21 @@ using Renci.SshNet;
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
 /// <summary>
-/// Carries one SSH connection through jump hosts. The last jump host forwards a stream to the target host. SSH.NET connects to that stream
-/// through a proxy on the workstation's loopback interface.
+/// Carries one SSH connection through jump hosts or a ProxyCommand, which provide a stream to the target host. SSH.NET connects to that
+/// stream through a proxy on the workstation's loopback interface.
 /// </summary>
 internal sealed class SshRoute : IAsyncDisposable
 {
     // How long the remaining bytes are forwarded after one end has closed.
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
-    private readonly ISshTransport _hop;
+    private readonly ISshTransport? _hop;
     private readonly Stream _host;
     private readonly Task _carrying;
 
     /// <summary>Starts the relay.</summary>
-    /// <param name="hop">The connection to the last jump host. Disposing of the route releases it.</param>
-    public SshRoute(ISshTransport hop, Stream host)
+    /// <param name="hop">The connection to the last jump host; null for a ProxyCommand. Disposing of the route releases it.</param>
+    public SshRoute(ISshTransport? hop, Stream host)
     {
         _hop = hop;
         _host = host;
@@ -29,6 +30,9 @@ internal sealed class SshRoute : IAsyncDisposable
     }
 
     public LoopbackProxy Proxy { get; } = new();
+
+    /// <summary>Null behind a jump host.</summary>
+    public ProxyCommandStream? Command => _host as ProxyCommandStream;
 
     public static ConnectionInfo Connect(ResolvedSshTarget target, SshRoute? route, params AuthenticationMethod[] authentication)
     {
@@ -49,7 +53,10 @@ internal sealed class SshRoute : IAsyncDisposable
         Proxy.Dispose();
         await _host.DisposeAsync();
         await _carrying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _hop.DisposeAsync();
+        if (_hop is not null)
+        {
+            await _hop.DisposeAsync();
+        }
     }
 
     // Relays bytes in both directions until one side closes, then closes both sides.

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using EtcdHa.Core.Transport.Ssh.Commands;
 using EtcdHa.Core.Transport.Ssh.Jump;
 using EtcdHa.Core.Transport.Ssh.Login;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -18,14 +19,20 @@ internal static class SshErrors
 
     /// <param name="login">The credentials that were tried; null if the connection was not meant to log in.</param>
     /// <param name="connection">Shows the offered algorithms and how far the handshake got.</param>
+    /// <param name="proxy">Null without a ProxyCommand.</param>
     /// <param name="jumps">Opens a second connection to find out why the host closed the first.</param>
     public static async Task<Exception> ConnectingAsync(
         Exception cause, ResolvedSshTarget target, SshLogin? login, Exception? refusal, ConnectionInfo connection, SshJumps jumps,
-        CancellationToken cancellationToken)
+        ProxyCommandStream? proxy, CancellationToken cancellationToken)
     {
         if (refusal is not null)
         {
             return refusal;
+        }
+
+        if (!IsCryptographyFailure(cause) && proxy?.Explain(cause) is { } failure)
+        {
+            return failure;
         }
 
         string subject = target.ToString();
@@ -33,20 +40,26 @@ internal static class SshErrors
         return cause switch
         {
             EtcdHaException => cause,
-            _ when IsHangUp(cause, connection) => HungUp(cause, target, await jumps.ReadPreBannerTextAsync(target, cancellationToken)),
+            _ when proxy is null && IsHangUp(cause, connection)
+                => HungUp(cause, target, await jumps.ReadPreBannerTextAsync(target, cancellationToken)),
             SshAuthenticationException e when login is not null => LoginRefused(e, target, login),
             SshConnectionException e when e.Message.Contains(TooManyTries, StringComparison.OrdinalIgnoreCase) && login is not null
                 => TooMany(e, subject, login),
             TimeoutException or SshOperationTimeoutException or SocketException { SocketErrorCode: SocketError.TimedOut }
                 => ConnectTimeout(cause, target, isLoginSlow: connection.ServerVersion is not null),
-            SocketException e => new EtcdSshException(e, EtcdError.SshHostUnreachable, endPoint, Clause(e.Message)) { Subject = subject },
+            SocketException e when proxy is null
+                => new EtcdSshException(e, EtcdError.SshHostUnreachable, endPoint, Clause(e.Message)) { Subject = subject },
             SshConnectionException { DisconnectReason: DisconnectReason.KeyExchangeFailed } when !IsUnverified(cause)
                 => NoCommonAlgorithm(cause, target, connection),
             // SSH.NET throws KeyNotFoundException if the host key uses an algorithm that was not offered.
             KeyNotFoundException => NoCommonAlgorithm(cause, target, connection),
             _ when IsCryptographyFailure(cause)
                 => new EtcdSshException(cause, EtcdError.SshCryptographyFailed, endPoint, Clause(cause.Message)) { Subject = subject },
-            _ => new EtcdSshException(cause, EtcdError.SshConnectFailed, endPoint, Clause(cause.Message)) { Subject = subject },
+            _ => new EtcdSshException(cause, EtcdError.SshConnectFailed, endPoint, Clause(cause.Message))
+            {
+                Subject = subject,
+                Remark = proxy?.Remark(),
+            },
         };
     }
 
@@ -60,7 +73,7 @@ internal static class SshErrors
         || (cause.InnerException is { } inner && IsCryptographyFailure(inner));
 
     // sshd sends "Not allowed at this time" to the clients that PerSourcePenalties blocks (sshd.c).
-    private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string serverText)
+    public static EtcdSshException HungUp(Exception? cause, ResolvedSshTarget target, string serverText)
     {
         EtcdError id = serverText.Contains("Not allowed at this time", StringComparison.OrdinalIgnoreCase)
             ? EtcdError.SshRateLimited
@@ -73,8 +86,33 @@ internal static class SshErrors
         SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.ConnectionAborted }
         or SshConnectionException { DisconnectReason: DisconnectReason.ConnectionLost };
 
-    public static EtcdSshException ConnectionLost(Exception? cause, ResolvedSshTarget target) =>
-        new(cause, EtcdError.SshConnectionLost, target.ToString()) { Subject = target.ToString() };
+    public static EtcdSshException ConnectionLost(Exception? cause, ResolvedSshTarget target, ProxyCommandStream? proxy = null) =>
+        new(cause, EtcdError.SshConnectionLost, target.ToString()) { Subject = target.ToString(), Remark = proxy?.Remark() };
+
+    /// <param name="what">How the proxy has ended, with its output.</param>
+    public static EtcdSshException ProxyFailed(Exception? cause, ResolvedSshTarget target, string what)
+    {
+        string source = target.ProxyCommand!.Source;
+        string subject = target.ToString();
+
+        // ssh -W was rejected by its bastion (sshconnect2.c). As at a jump host, repeating that login could lock the account.
+        if (what.Contains("Permission denied (", StringComparison.Ordinal) || what.Contains(TooManyTries, StringComparison.Ordinal))
+        {
+            return new EtcdSshAuthenticationException(cause, EtcdError.SshProxyLoginFailed, source, what) { Subject = subject };
+        }
+
+        return new(cause, EtcdError.SshProxyCommandFailed, EndPoint(target), source, what) { Subject = subject };
+    }
+
+    /// <param name="output">What the proxy has written; may be empty.</param>
+    public static EtcdSshException ProxySilent(Exception? cause, ResolvedSshTarget target, string output) =>
+        new(cause, EtcdError.SshConnectTimeout, EndPoint(target), target.ConnectTimeout.TotalSeconds)
+        {
+            Subject = target.ToString(),
+            IsProxySilent = true,
+            Remark = $"Either the host or the {target.ProxyCommand} does not answer."
+                + (output.Length > 0 ? $" The proxy wrote: {output}." : ""),
+        };
 
     /// <summary>The server refused to forward a TCP connection, or could not reach its destination.</summary>
     public static EtcdSshException NotConnected(SshChannelRefusedException cause, string host, int port, ResolvedSshTarget through)

@@ -55,6 +55,8 @@ internal sealed class SshNetConnector : ISshConnector
     /// or SshCertificate.</para>
     /// <para>All of the errors above can also occur for a jump host. Three more errors occur only with a jump host:
     /// SshJumpForwardingRefused, SshUnreachableFromJumpHost and SshJumpChannelRefused.</para>
+    /// <para>Errors of the commands in ssh_config: SshProxyCommandFailed, SshProxyLoginFailed, SshConfigCommandFailed,
+    /// SshConfigTokenUnsafe.</para>
     /// <para>After a timeout or cancellation, this method returns immediately. The unfinished connection attempt continues in the
     /// background until its own timeout, but can no longer accept a host key.</para>
     /// <para>The user is prompted only between connection attempts, so the time spent at a prompt cannot cause a connection timeout.</para>
@@ -70,7 +72,7 @@ internal sealed class SshNetConnector : ISshConnector
     private async Task<ISshTransport> LogInAsync(
         ResolvedSshTarget target, SshLogins logins, SshPasswordOffer password, CancellationToken cancellationToken)
     {
-        KnownHosts knownHosts = KnownHostsStore.Load(target);
+        KnownHosts knownHosts = KnownHostsStore.Load(target, cancellationToken);
         while (true)
         {
             SshLogin login = await logins.PrepareAsync(password, DateTimeOffset.UtcNow, cancellationToken);
@@ -117,7 +119,13 @@ internal sealed class SshNetConnector : ISshConnector
         }
 
         Attempt attempt = new(target, login, knownHosts, route);
-        _silences[target] = () => attempt.Connection.ServerVersion is null ? Stopwatch.GetElapsedTime(start) : TimeSpan.Zero;
+
+        // A proxy does not show when it has begun to wait for the host, so its silence is not the host's.
+        if (target.ProxyCommand is null)
+        {
+            _silences[target] = () => attempt.Connection.ServerVersion is null ? Stopwatch.GetElapsedTime(start) : TimeSpan.Zero;
+        }
+
         Task connected = Blocking.Run(attempt.Client.Connect);
         try
         {
@@ -135,7 +143,7 @@ internal sealed class SshNetConnector : ISshConnector
             attempt.Abandon(connected);
             cancellationToken.ThrowIfCancellationRequested();
             Exception? refusal = e as SshSignerException ?? attempt.Verifier.Explain(SshErrors.IsUnverified(e));
-            throw await SshErrors.ConnectingAsync(e, target, login, refusal, attempt.Connection, _jumps, cancellationToken);
+            throw await SshErrors.ConnectingAsync(e, target, login, refusal, attempt.Connection, _jumps, route?.Command, cancellationToken);
         }
     }
 
@@ -193,9 +201,10 @@ internal sealed class SshNetConnector : ISshConnector
 
         public SshClient Client { get; }
 
-        /// <summary>Releases the attempt's resources in the background.</summary>
+        /// <summary>Ends the proxy, and releases the attempt's other resources in the background.</summary>
         public void Abandon(Task connected)
         {
+            _route?.Command?.Dispose();
             Verifier.Close();
             Blocking.CleanUpAfter(connected, () =>
             {

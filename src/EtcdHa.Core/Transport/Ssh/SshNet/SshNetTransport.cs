@@ -89,7 +89,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
         catch (Exception e) when (e is not EtcdHaException and not OutOfMemoryException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw SshErrors.ConnectionLost(e, target);
+            throw SshErrors.ConnectionLost(e, target, route?.Command);
         }
         finally
         {
@@ -118,7 +118,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     {
         try
         {
-            Session session = SshNetInternals.SessionOf(client) ?? throw SshErrors.ConnectionLost(null, target);
+            Session session = SshNetInternals.SessionOf(client) ?? throw SshErrors.ConnectionLost(null, target, route?.Command);
             uint number = FirstOwnChannel + (uint)Interlocked.Increment(ref _opened);
             return await SshDirectChannel.OpenAsync(session, number, host, port, cancellationToken);
         }
@@ -128,7 +128,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
         }
         catch (Exception e) when (e is not EtcdHaException and not OperationCanceledException and not OutOfMemoryException)
         {
-            throw SshErrors.ConnectionLost(e, target);
+            throw SshErrors.ConnectionLost(e, target, route?.Command);
         }
     }
 

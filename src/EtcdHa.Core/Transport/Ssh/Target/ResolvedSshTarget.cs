@@ -1,4 +1,5 @@
 using System.Security;
+using EtcdHa.Core.Transport.Ssh.Commands;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
 
 namespace EtcdHa.Core.Transport.Ssh.Target;
@@ -57,6 +58,18 @@ internal sealed record ResolvedSshTarget(
     /// <summary>In connection order; empty for a direct connection. The list is flat: no entry has jump hosts of its own.</summary>
     public IReadOnlyList<ResolvedSshTarget> JumpHosts { get; init; } = [];
 
+    /// <summary>The program that connects to the host; null if there is none. A target with jump hosts never has one.</summary>
+    public SshCommand? ProxyCommand { get; init; }
+
+    /// <summary>Null if all proxies may start at once, because none can prompt.</summary>
+    public ProxyTurns? ProxyTurns { get; init; }
+
+    /// <summary>Whether the workstation connects to the host's SSH port itself.</summary>
+    public bool IsDirect => JumpHosts.Count == 0 && ProxyCommand is null;
+
+    /// <summary>The program that prints further known_hosts lines; null if there is none.</summary>
+    public KnownHostsCommand.Template? KnownHostsCommand { get; init; }
+
     /// <summary>The time limit for one remote command. If null, each command has its own default time limit.</summary>
     public TimeSpan? CommandTimeout { get; init; }
 
@@ -82,7 +95,12 @@ internal sealed record ResolvedSshTarget(
     /// <summary>
     /// Formats the target and its jump hosts for verbose output: <c>ubuntu@10.0.0.6 through admin@bastion, admin@inner</c>.
     /// </summary>
-    public string ToPath() => JumpHosts.Count == 0 ? ToString() : $"{this} through {string.Join(", ", JumpHosts)}";
+    public string ToPath()
+    {
+        SshCommand? proxy = JumpHosts.Count == 0 ? ProxyCommand : JumpHosts[0].ProxyCommand;
+        IEnumerable<string> hops = JumpHosts.Select(hop => hop.ToString());
+        return IsDirect ? ToString() : $"{this} through {string.Join(", ", proxy is null ? hops : hops.Prepend($"the {proxy}"))}";
+    }
 
     /// <summary>As in OpenSSH, a HostKeyAlias is looked up without a port.</summary>
     internal KnownHostsName KnownHostsName => HostKeyAlias is null

@@ -37,6 +37,8 @@ internal sealed class SshTargetComparer : IEqualityComparer<ResolvedSshTarget>
         target.AllowWeakAlgorithms,
         target.Password,
         target.KeyPassphrase,
+        target.ProxyCommand,
+        target.KnownHostsCommand is null,
         target.JumpHosts.Count,
         .. target.JumpHosts.SelectMany(Parts),
     ];

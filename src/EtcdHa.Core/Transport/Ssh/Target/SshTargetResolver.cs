@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Transport.Ssh.Commands;
 using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
 
@@ -11,7 +12,8 @@ namespace EtcdHa.Core.Transport.Ssh.Target;
 /// target, the topology's shared SSH settings, ssh_config, and OpenSSH's defaults. The rest of this folder holds the result, its file paths
 /// and its secrets.
 /// </summary>
-internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? secrets = null)
+/// <param name="stopping">Ends a <c>Match exec</c>. Each runs only once for a resolver, so a resolver must not outlive its cmdlet.</param>
+internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? secrets = null, CancellationToken stopping = default)
 {
     private static readonly TimeSpan DefaultConnectTimeout = TimeSpan.FromSeconds(30);
 
@@ -19,8 +21,11 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private TimeSpan LeastConnectTimeout { get; init; }
 
+    private SshCommandHistory Commands { get; init; } = new(stopping);
+
     /// <summary>Returns a resolver that raises shorter connect timeouts.</summary>
-    public SshTargetResolver Allowing(TimeSpan connectTimeout) => new(environment, secrets) { LeastConnectTimeout = connectTimeout };
+    public SshTargetResolver Allowing(TimeSpan connectTimeout)
+        => new(environment, secrets) { LeastConnectTimeout = connectTimeout, Commands = Commands };
 
     /// <param name="member">Without an SSH target, the connection goes to its IP address.</param>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c>, <c>SshCertificateFileMissing</c>.</exception>
@@ -30,7 +35,8 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
     /// invalid. <c>SshHostNameInvalid</c>, <c>SshUserNameInvalid</c>.</exception>
     /// <exception cref="EtcdSshConfigException"><c>SshConfigMissing</c> (only for a file that the user specified),
     /// <c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>, <c>SshConfigInvalid</c>, <c>SshConfigMatchUnsupported</c>,
-    /// <c>SshConfigUnsupported</c>.</exception>
+    /// <c>SshConfigUnsupported</c>, <c>SshConfigCommandNotAllowed</c>, <c>SshConfigCommandFailed</c>,
+    /// <c>SshConfigTokenUnsafe</c>.</exception>
     public ResolvedSshTarget Resolve(EtcdMember member, EtcdTopology topology) =>
         Resolve(member.SshTargetOrDefault(), topology.Ssh, member);
 
@@ -54,8 +60,9 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
         // The user name of the cmdlet's credential overrides the settings, unless the host's SSH target has its own password.
         bool isGivenUser = own.Password is null && given.Password is not null;
         string? chosenUser = (isGivenUser ? given.UserName : null) ?? own.UserName ?? shared.UserName;
+        SshNames.CheckUser(chosenUser);
         IReadOnlyList<EtcdSshTarget>? hops = own.JumpHost ?? shared.JumpHost;
-        SshConfigDefaults config = SshConfigDefaults.Read(environment, own, chosenUser, hops is not null, _paths.Expand);
+        SshConfigDefaults config = SshConfigDefaults.Read(environment, own, chosenUser, own.Port ?? shared.Port, Commands, _paths.Expand);
 
         // A fingerprint without a policy implies Pinned.
         EtcdHostKeyPolicy policy = own.HostKeyPolicy
@@ -66,6 +73,9 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
         SshNames.CheckUser(userName);
         int port = own.Port ?? shared.Port ?? config.Port ?? EtcdSshTarget.DefaultPort;
         config.Complete(userName, port);
+
+        // As with ssh -J, jump hosts that were specified elsewhere replace both ProxyJump and ProxyCommand.
+        SshCommand? proxy = hops is null ? config.Commands.Proxy() : null;
         SecureString? password = own.Password ?? given.Password;
         SecureString? passphrase = own.KeyPassphrase ?? given.KeyPassphrase;
         TimeSpan connectTimeout = own.ConnectTimeout ?? shared.ConnectTimeout ?? config.ConnectTimeout ?? DefaultConnectTimeout;
@@ -81,6 +91,9 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
         {
             Name = own.HostName,
             HostKeyAlias = config.HostKeyAlias,
+            ProxyCommand = proxy,
+            ProxyTurns = proxy is not null && environment.HasTerminal ? Commands.TurnsOf(proxy) : null,
+            KnownHostsCommand = policy == EtcdHostKeyPolicy.Pinned ? null : config.Commands.KnownHosts(),
             RevokedHostKeysFiles = [.. config.HostKeyFiles("RevokedHostKeys") ?? []],
             KeepsHostKeys = SshPaths.KeepsHostKeys(own.KnownHostsFile ?? shared.KnownHostsFile, config),
             HashKnownHosts = config.HashKnownHosts ?? false,

@@ -1,3 +1,4 @@
+using System.Net;
 using EtcdHa.Core.Transport.Ssh.Config;
 using FsCheck;
 using FsCheck.Fluent;
@@ -22,6 +23,10 @@ public sealed class SshConfigReaderTests
     [InlineData("Match canonical\n HostKeyAlias c\nMatch localuser me\n HostKeyAlias l", "HostKeyAlias", "l")]
     [InlineData("Match host other exec \"true\"\n HostKeyAlias e\nMatch all\n HostKeyAlias a", "HostKeyAlias", "a")]
     [InlineData("HostKeyAlias first\nMatch exec true\n HostKeyAlias e", "HostKeyAlias", "first")]
+    [InlineData("Match tagged lab\n User no\nHost *\n Tag lab\nMatch tagged=lab\n User yes", "User", "yes")]
+    [InlineData("Match sessiontype shell\n User no\nMatch sessiontype exec\n User yes", "User", "yes")]
+    [InlineData("Match localnetwork 10.1.0.0/16,fd00::/8\n User no\nMatch localnetwork 10.0.0.0/24\n User yes", "User", "yes")]
+    [InlineData("Match version * host other\n User no\nMatch all\n User yes", "User", "yes")]
     public void A_keyword_resolves_to_its_first_applicable_value(string text, string keyword, string value) =>
         Assert.Equal(value, Read(text).First(keyword)?.Text);
 
@@ -56,9 +61,8 @@ public sealed class SshConfigReaderTests
     }
 
     [Theory]
-    [InlineData("exec \"test -f /x\"", "exec")]
-    [InlineData("tagged lab", "tagged")]
-    [InlineData("host alias localnetwork 10.0.0.0/8", "localnetwork")]
+    [InlineData("version OpenSSH_10.*", "version")]
+    [InlineData("host alias command ls", "command")]
     public void A_setting_that_depends_on_an_unsupported_Match_criterion_is_refused(string criteria, string name)
     {
         EtcdSshConfigException error =
@@ -123,7 +127,10 @@ public sealed class SshConfigReaderTests
         }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(2000).WithEndSize(60));
     }
 
-    private static readonly SshConfigQuery Query = new("alias", null, "me", "/home/me");
+    private static readonly SshConfigQuery Query = new("alias", null, "me", "/home/me")
+    {
+        LocalAddresses = () => [IPAddress.Parse("10.0.0.1")],
+    };
 
     private static SshConfig Read(string text) => SshConfigReader.Read(Main, null, Query, new FakeSshConfigFiles { [Main] = text });
 }

@@ -76,7 +76,8 @@ public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<
         ResolvedSshTarget target = sshd.Target() with { KnownHostsFiles = [path] };
 
         HostKeyStatus ours =
-            KnownHostsStore.Load(target).Check(target.KnownHostsName, SshHostKey.FromText(key.Split(' ')[0], key.Split(' ')[1])!).Status;
+            KnownHostsStore.Load(target, CancellationToken.None)
+                .Check(target.KnownHostsName, SshHostKey.FromText(key.Split(' ')[0], key.Split(' ')[1])!).Status;
 
         Assert.Equal(sshd.Judge(path, "-o", "HostKeyAlgorithms=ssh-ed25519"), ours.ToString());
     }

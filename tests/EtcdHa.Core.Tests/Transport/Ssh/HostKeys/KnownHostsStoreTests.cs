@@ -109,16 +109,16 @@ public sealed class KnownHostsStoreTests : IDisposable
         ResolvedSshTarget target = new("etcd-0", 22, "me", [], [Known], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(1));
         File.WriteAllText(Known, "# " + new string('x', 5 << 20) + $"\netcd-0 {HostKey}\n");
 
-        Assert.Equal(2, KnownHostsStore.Load(target).Check(target.KnownHostsName, HostKey).Entry!.Line);
+        Assert.Equal(2, Load(target).Check(target.KnownHostsName, HostKey).Entry!.Line);
 
         File.AppendAllText(Known, new string('\n', KnownHostsStore.MaximumLength));
-        EtcdSshHostKeyException error = Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target));
+        EtcdSshHostKeyException error = Assert.Throws<EtcdSshHostKeyException>(() => Load(target));
         Assert.Equal("SshKnownHostsUnreadable", error.ErrorId);
         Wording.Mentions(error.Message, "16 MiB");
         Assert.SkipUnless(OperatingSystem.IsLinux(), "/dev/zero is Unix's");
         Assert.Equal(
             "SshKnownHostsUnreadable",
-            Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target with { KnownHostsFiles = ["/dev/zero"] })).ErrorId);
+            Assert.Throws<EtcdSshHostKeyException>(() => Load(target with { KnownHostsFiles = ["/dev/zero"] })).ErrorId);
     }
 
     [Fact]
@@ -126,11 +126,11 @@ public sealed class KnownHostsStoreTests : IDisposable
     {
         ResolvedSshTarget target = new("etcd-0", 22, "me", [], [Known], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(1));
         File.WriteAllText(Known, $"etcd-0 {HostKey}\n", new UTF8Encoding(encoderShouldEmitUTF8Identifier: true));
-        Assert.Equal(HostKeyStatus.Trusted, KnownHostsStore.Load(target).Check(target.KnownHostsName, HostKey).Status);
+        Assert.Equal(HostKeyStatus.Trusted, Load(target).Check(target.KnownHostsName, HostKey).Status);
 
         File.WriteAllText(Known, $"etcd-0 {HostKey}\n", Encoding.Unicode);
         Assert.Equal(
-            "SshKnownHostsEncodingUnsupported", Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target)).ErrorId);
+            "SshKnownHostsEncodingUnsupported", Assert.Throws<EtcdSshHostKeyException>(() => Load(target)).ErrorId);
     }
 
     [Fact]
@@ -143,7 +143,7 @@ public sealed class KnownHostsStoreTests : IDisposable
             RevokedHostKeysFiles = [list],
         };
 
-        string Unusable() => Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target)).Message;
+        string Unusable() => Assert.Throws<EtcdSshHostKeyException>(() => Load(target)).Message;
 
         Assert.Contains("Could not find", Unusable(), StringComparison.Ordinal);
         File.WriteAllText(list, $"etcd-0 {HostKey}\n");
@@ -151,8 +151,10 @@ public sealed class KnownHostsStoreTests : IDisposable
         File.WriteAllText(list, "SSHKRL\n\0\0\0\0\u0001");
         Assert.Contains("KRL", Unusable(), StringComparison.Ordinal);
         File.WriteAllText(list, $"# stolen\n{HostKey} etcd-0\n");
-        Assert.Equal(HostKeyStatus.Revoked, KnownHostsStore.Load(target).Check(target.KnownHostsName, HostKey).Status);
+        Assert.Equal(HostKeyStatus.Revoked, Load(target).Check(target.KnownHostsName, HostKey).Status);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    private static KnownHosts Load(ResolvedSshTarget target) => KnownHostsStore.Load(target, CancellationToken.None);
 }

@@ -95,7 +95,7 @@ public sealed class UnknownHostKeysTests : IDisposable
         public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
         {
             await Task.Yield();
-            var verifier = new HostKeyVerifier(target, KnownHostsStore.Load(target), TimeProvider.System);
+            var verifier = new HostKeyVerifier(target, KnownHostsStore.Load(target, CancellationToken.None), TimeProvider.System);
             if (!verifier.Accept(KeyOf(target.HostName).ToArray()))
             {
                 throw verifier.Refusal!;

@@ -22,7 +22,7 @@ public sealed class SshPlatformErrorTests
         ResolvedSshTarget target = new SshTargetResolver(new SshEnvironment("me", "/home/me", "/known", _ => false)).Resolve(new("host"));
         using var method = new NoneAuthenticationMethod("me");
         Exception error = await SshErrors.ConnectingAsync(
-            cause, target, null, null, new ConnectionInfo("host", "me", method), null!, TestContext.Current.CancellationToken);
+            cause, target, null, null, new ConnectionInfo("host", "me", method), null!, null, TestContext.Current.CancellationToken);
         return Assert.IsType<EtcdSshException>(error).ErrorId;
     }
 }

@@ -61,8 +61,10 @@ public sealed class SshTargetConfigTests
     }
 
     [Theory]
-    [InlineData("ProxyCommand nc %h", "SshConfigUnsupported", "/home/me/.ssh/config:1")]
-    [InlineData("KnownHostsCommand /usr/bin/sss_ssh_knownhosts %H", "SshConfigUnsupported", "/home/me/.ssh/config:1")]
+    [InlineData("ProxyCommand -", "SshConfigUnsupported", "/home/me/.ssh/config:1")]
+    [InlineData("ProxyCommand nc -F %h %p\nProxyUseFdpass yes", "SshConfigUnsupported", "/home/me/.ssh/config:2")]
+    [InlineData("KnownHostsCommand sss_ssh_knownhosts %H", "SshConfigInvalid", "/home/me/.ssh/config:1")]
+    [InlineData("User \"John Doe\"\nProxyCommand gateway %r", "SshConfigTokenUnsafe", "/home/me/.ssh/config:2")]
     [InlineData("RevokedHostKeys revoked", "SshConfigInvalid", "'revoked'")]
     [InlineData("IdentityFile relative", "SshConfigInvalid", "/home/me/.ssh/config:1")]
     [InlineData("IdentityFile ~/%x", "SshConfigInvalid", "/home/me/.ssh/config:1")]
@@ -101,16 +103,23 @@ public sealed class SshTargetConfigTests
 
         Assert.Equal("ubuntu@etcd0:2222", Of(new EtcdSshTarget("etcd0")));
         Assert.Equal("other@etcd0", Of(new EtcdSshTarget("etcd0") { ConfigFile = "~/other" }));
-        Assert.Contains(
-            "04-ipa.conf:2", Assert.Throws<EtcdSshConfigException>(() => Of(new EtcdSshTarget("ipa"))).Message, StringComparison.Ordinal);
+        Assert.NotNull(Resolver(files).Resolve(new EtcdSshTarget("ipa")).KnownHostsCommand);
     }
 
     [Theory]
-    [InlineData("KnownHostsCommand /khc %H", "SshConfigUnsupported")]
+    [InlineData("KnownHostsCommand /khc %H", "SshConfigCommandNotAllowed")]
     [InlineData("KnownHostsCommand none", null)]
     [InlineData("Host other\nKnownHostsCommand /khc %H", null)]
-    public void KnownHostsCommand_is_refused_only_if_it_applies_to_the_host(string text, string? errorId)
-        => Assert.Equal(errorId, (Record.Exception(() => Resolve(text, new EtcdSshTarget("etcd0"))) as EtcdHaException)?.ErrorId);
+    [InlineData("ProxyJump none\nProxyCommand nc", null)]
+    [InlineData("Match host * exec \"gpg-connect-agent UPDATESTARTUPTTY /bye\"\nHost etcd0\n User lab", null)]
+    public void A_command_in_a_named_file_is_refused_only_if_it_matters_for_the_host(string text, string? errorId)
+    {
+        SshTargetResolver resolver = Resolver(new FakeSshConfigFiles { ["/home/me/other"] = text });
+
+        Exception? error = Record.Exception(() => resolver.Resolve(new EtcdSshTarget("etcd0") { ConfigFile = "~/other" }));
+
+        Assert.Equal(errorId, (error as EtcdHaException)?.ErrorId);
+    }
 
     [Fact]
     public void Match_final_sees_the_HostName_from_a_later_block()
@@ -119,13 +128,6 @@ public sealed class SshTargetConfigTests
             Resolve(
                 "Match final host 127.0.0.1\n UserKnownHostsFile /kh.good\nHost etcd0\n HostName 127.0.0.1",
                 new EtcdSshTarget("etcd0")).KnownHostsFiles[0]);
-
-    [Fact]
-    public void An_empty_Match_exec_block_is_ignored()
-        => Assert.Equal(
-            "lab@etcd0",
-            Resolve("Match host * exec \"gpg-connect-agent UPDATESTARTUPTTY /bye\"\nHost etcd0\n User lab", new EtcdSshTarget("etcd0"))
-                .ToString());
 
     [Theory]
     [InlineData("Host other\nProxyJump jump\nProxyCommand nc")]
@@ -196,7 +198,7 @@ public sealed class SshTargetConfigTests
     [InlineData("ProxyCommand nc %h")]
     public void Explicit_jump_hosts_override_ProxyJump_and_ProxyCommand(string text)
     {
-        Assert.Empty(Resolve(text, new EtcdSshTarget("etcd0") { JumpHost = [] }).JumpHosts);
+        Assert.True(Resolve(text, new EtcdSshTarget("etcd0") { JumpHost = [] }).IsDirect);
         Assert.Equal(
             "me@topology",
             Assert.Single(
