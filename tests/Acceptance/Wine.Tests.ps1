@@ -97,6 +97,28 @@ catch { `$_ | Get-Error | Out-File error.txt }
         $direct, $throughSsh, $stored | Should -Be 3, 3, 0
     }
 
+    # The name resolves nowhere, so only the proxy can reach the host. Windows has no nc, so a second PowerShell relays the connection.
+    It 'logs in through a ProxyCommand that a Match exec selects' {
+        $null = New-Item -ItemType Directory "$work/home/.ssh" -Force
+        Set-Content "$work/relay.ps1" {
+            $stream = [Net.Sockets.TcpClient]::new('10.0.0.6', [int] $args[0]).GetStream()
+            $null = [Console]::OpenStandardInput().CopyToAsync($stream)
+            $stream.CopyTo([Console]::OpenStandardOutput())
+        }
+        $findings = Invoke-OnWindows {
+            $env:USERPROFILE = "$PWD\home"
+            Set-Content home/.ssh/config @(
+                'Match exec "if not %n==hidden.invalid exit 1"'
+                '  HostKeyAlias 10.0.0.6'
+                "  ProxyCommand `"$PSHOME\pwsh.exe`" -NoProfile -File `"$PWD\relay.ps1`" %p"
+            )
+            $hidden = New-EtcdMember infra0 10.0.0.6 -SshTarget ubuntu@hidden.invalid:2222 |
+                New-EtcdTopology -Ssh @{ IdentityFile = 'key'; KnownHostsFile = 'known_hosts'; ConnectTimeout = [timespan] '0:2:0' }
+            ($hidden | Test-EtcdHost -Detailed -SkipDiskLatency -StagingPath proxied -ErrorAction Ignore | Where-Object Check -EQ Ssh).Finding
+        }
+        $findings | Should -Contain 'logged in as ubuntu'
+    }
+
     It 'takes a verified backup' {
         Invoke-Etcdctl put kept before-the-backup
         Invoke-OnWindows { ($topology | Backup-EtcdCluster backups -StagingPath staging).IsVerified } | Should -BeTrue
