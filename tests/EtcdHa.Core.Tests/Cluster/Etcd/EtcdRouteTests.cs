@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Tests.Documents.Pki;
+using EtcdHa.Core.Tests.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
@@ -21,7 +22,7 @@ public sealed class EtcdRouteTests : IDisposable
     private readonly Sshd _sshd = new();
     private int _notes;
 
-    private EtcdRoute Route => field ??= new(_sshd, Targets) { FellBack = () => _notes++ };
+    private EtcdRoute Route { get => field ??= new(_sshd, Targets) { FellBack = () => _notes++ }; set; }
 
     public void Dispose() => _dropping.Dispose();
 
@@ -76,6 +77,17 @@ public sealed class EtcdRouteTests : IDisposable
         _sshd.Refusal = new(SshChannelRefusedException.Prohibited, "open failed");
 
         Assert.Equal(("ubuntu@host", null, 0), (tunneled, await ConnectAsync(_dropping.Port, behind), _notes));
+    }
+
+    [Fact]
+    public async Task Behind_a_ProxyCommand_the_tunnel_comes_first()
+    {
+        FakeSshConfigFiles files = new() { [Path.Combine("/home", ".ssh", "config")] = "ProxyCommand gateway %h" };
+        SshEnvironment environment = new("ubuntu", "/home", "/etc/known_hosts", _ => true) { ConfigFiles = files };
+        Route = Route with { Targets = new(environment) };
+        _dropping.Open();
+
+        Assert.Equal("ubuntu@host", await ConnectAsync(_dropping.Port));
     }
 
     [Fact]

@@ -108,6 +108,22 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         Assert.Contains("--force-new-cluster", status.Reason, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_host_that_times_out_counts_as_slow_if_its_proxy_may_be_the_cause(bool isProxySilent)
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(1, null);
+        EtcdSshException timeout = new(EtcdError.SshConnectTimeout, "fake", 5) { IsProxySilent = isProxySilent };
+        var reader = new ClusterStatusReader(
+            new FakeSshConnector(_ => throw timeout), Targets,
+            new() { Parts = FactParts.Status, Limits = FactLimits.Within(HangGuard.Limit) }, TimeProvider.System);
+
+        EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
+
+        Assert.Equal(isProxySilent, status.Findings.Any(finding => $"{finding}".Contains("may be up", StringComparison.Ordinal)));
+    }
+
     private static FactParts WithoutHosts => FactParts.Status & ~FactParts.OverSsh;
 
     private static SshTargetResolver Targets => new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));

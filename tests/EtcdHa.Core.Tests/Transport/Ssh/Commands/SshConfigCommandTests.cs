@@ -1,4 +1,3 @@
-using EtcdHa.Core.Transport.Ssh.Commands;
 using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Target;
 
