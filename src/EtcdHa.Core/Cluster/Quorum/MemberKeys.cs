@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Snapshots;
 using Etcdserverpb;
@@ -11,6 +12,9 @@ internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology,
     // A page must fit in one answer. The key of a Kubernetes object is rarely longer than 200 bytes.
     private const int PageSize = 2500;
 
+    // Pages share a connection for this time. A new one costs two round trips, and several more until TCP has gained speed.
+    private static readonly TimeSpan SharingTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(15);
     private static readonly ByteString Zero = ByteString.CopyFrom(0);
 
     // 0 asks etcd for the current revision.
@@ -33,25 +37,44 @@ internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology,
     {
         // A range end of one zero byte means all keys from the first one on.
         var request = new RangeRequest { Key = Zero, RangeEnd = Zero, Limit = PageSize, KeysOnly = true, Serializable = true };
-        EtcdCall<RangeResponse> call = new(
-            EtcdError.KeyListFailed, "get", TimeSpan.FromSeconds(15),
-            async (connection, limit) => await connection.Kv.RangeAsync(request, cancellationToken: limit));
-        while (true)
+        EtcdCall<bool> readPages = new(EtcdError.KeyListFailed, "get", SharingTime + PageTimeout, async (connection, limit) =>
         {
-            request.Revision = _revision;
-            RangeResponse page = await etcd.CallAsync(topology, member, call, cancellationToken);
-            _revision = _revision == 0 ? page.Header.Revision : _revision;
-            foreach (Mvccpb.KeyValue entry in page.Kvs)
+            long start = Stopwatch.GetTimestamp();
+            while (await ReadPageAsync(connection, request, visit, limit))
             {
-                visit(entry.Key.Span, entry.ModRevision);
+                if (Stopwatch.GetElapsedTime(start) > SharingTime)
+                {
+                    return true;
+                }
             }
 
-            if (!page.More || page.Kvs.Count == 0)
-            {
-                return;
-            }
-
-            request.Key = ByteString.CopyFrom([.. page.Kvs[^1].Key.Span, 0]);
+            return false;
+        });
+        bool hasMore = true;
+        while (hasMore)
+        {
+            hasMore = await etcd.CallAsync(topology, member, readPages, cancellationToken);
         }
+    }
+
+    // Returns whether another page follows, and moves the request to that page.
+    private async Task<bool> ReadPageAsync(
+        EtcdConnection connection, RangeRequest request, KeyVisitor visit, CancellationToken cancellationToken)
+    {
+        request.Revision = _revision;
+        RangeResponse page = await connection.Kv.RangeAsync(request, cancellationToken: cancellationToken);
+        _revision = _revision == 0 ? page.Header.Revision : _revision;
+        foreach (Mvccpb.KeyValue entry in page.Kvs)
+        {
+            visit(entry.Key.Span, entry.ModRevision);
+        }
+
+        if (!page.More || page.Kvs.Count == 0)
+        {
+            return false;
+        }
+
+        request.Key = ByteString.CopyFrom([.. page.Kvs[^1].Key.Span, 0]);
+        return true;
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
@@ -31,6 +32,7 @@ internal sealed class ScriptedEtcd : IAsyncDisposable
 
     private readonly WebApplication _server;
     private readonly X509Certificate2 _certificate;
+    private readonly ConcurrentDictionary<string, bool> _connections = new();
 
     private ScriptedEtcd(WebApplication server, X509Certificate2 certificate)
     {
@@ -39,6 +41,9 @@ internal sealed class ScriptedEtcd : IAsyncDisposable
     }
 
     public EtcdEndpoint Endpoint => new(new Uri(_server.Urls.Single()));
+
+    /// <summary>The number of connections that have sent a request.</summary>
+    public int Connections => _connections.Count;
 
     public static async Task<ScriptedEtcd> StartAsync(TestCa ca, IReadOnlyDictionary<string, object> answers)
     {
@@ -59,9 +64,14 @@ internal sealed class ScriptedEtcd : IAsyncDisposable
             });
         }));
         WebApplication server = builder.Build();
-        server.Run(context => AnswerAsync(context, answers.GetValueOrDefault(context.Request.Path.Value!, StatusCode.Unimplemented)));
+        var etcd = new ScriptedEtcd(server, certificate);
+        server.Run(context =>
+        {
+            etcd._connections[context.Connection.Id] = true;
+            return AnswerAsync(context, answers.GetValueOrDefault(context.Request.Path.Value!, StatusCode.Unimplemented));
+        });
         await server.StartAsync();
-        return new ScriptedEtcd(server, certificate);
+        return etcd;
     }
 
     public async ValueTask DisposeAsync()

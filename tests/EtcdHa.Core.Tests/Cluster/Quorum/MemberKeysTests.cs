@@ -1,0 +1,70 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Cluster.Etcd;
+using EtcdHa.Core.Tests.Staging;
+using EtcdHa.Core.Transport.Ssh.Config;
+using EtcdHa.Core.Transport.Ssh.Target;
+using Etcdserverpb;
+using Google.Protobuf;
+
+namespace EtcdHa.Core.Tests.Cluster.Quorum;
+
+[Integration]
+public sealed class MemberKeysTests
+{
+    private const int Pages = 40;
+
+    [Fact]
+    public async Task The_pages_of_a_listing_share_a_connection_and_have_one_revision()
+    {
+        using TestCa ca = new();
+        using TemporaryFolder folder = new();
+        List<long> revisions = [];
+        await using ScriptedEtcd etcd =
+            await ScriptedEtcd.StartAsync(ca, new Dictionary<string, object> { [ScriptedEtcd.Range] = (Func<byte[], object>)NextKey });
+        EtcdMember member = new("infra0", "127.0.0.1") { ClientPort = etcd.Endpoint.ClientUrl.Port };
+        await using EtcdClusterClient client = ClientOf(ca, new(folder["staging"]), member);
+        List<int> keys = [];
+
+        await new MemberKeys(client, new() { KubernetesVersion = "v1.36.3", Members = [member] }, member)
+            .ReadAsync((key, _) => keys.Add(key[0]), TestContext.Current.CancellationToken);
+
+        Assert.Equal(Enumerable.Range(1, Pages), keys);
+        Assert.Equal([0, 101], revisions.Distinct());
+
+        // A busy machine can need more than the time for which a connection is shared.
+        Assert.InRange(etcd.Connections, 1, Pages / 4);
+
+        object NextKey(byte[] bytes)
+        {
+            RangeRequest request = RangeRequest.Parser.ParseFrom(bytes);
+            revisions.Add(request.Revision);
+            byte key = (byte)(request.Key[0] + 1);
+            return new RangeResponse
+            {
+                Header = new() { Revision = 100 + key },
+                Kvs = { new Mvccpb.KeyValue { Key = ByteString.CopyFrom(key) } },
+                More = key < Pages,
+            };
+        }
+    }
+
+    private static EtcdClusterClient ClientOf(TestCa ca, StagingFolder staging, EtcdMember member)
+    {
+        (string certificate, string key) = ca.Issue("kube-etcd-healthcheck-client");
+        Write(staging.CaCertificatePath, ca.Pem);
+        Write(staging.CertificatePath(member, KubeadmCertificates.HealthcheckClientName), certificate);
+        Write(staging.KeyPath(member, KubeadmCertificates.HealthcheckClientName), key);
+        SshTargetResolver targets = new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
+        return new(new HealthProbe(new EtcdHealthClient(), new(null, targets)), null, staging.Path, HangGuard.Limit);
+
+        static void Write(string path, string text)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            File.WriteAllText(path, text);
+        }
+    }
+}
