@@ -52,11 +52,8 @@ internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts,
 
             if (host.Data.DatabaseSize is not null)
             {
-                string path = HostDatabase.PathOf(topology);
-                host = host with { Position = await HostDatabase.PositionAsync(hosts, member, path, cancellationToken) };
-                host = host with { StoredMembers = await HostDatabase.MembersAsync(hosts, member, path, cancellationToken) };
-                host = host with { DataMinor = await HostDatabase.MinorAsync(hosts, member, path, cancellationToken) };
-                host = host with { UsedBytes = await HostDatabase.SizeAsync(hosts, member, path, cancellationToken) };
+                DatabaseSummary data = await HostDatabase.SummaryAsync(hosts, member, HostDatabase.PathOf(topology), cancellationToken);
+                host = host with { Position = data.Position, StoredMembers = data.Members, DataMinor = data.Minor, UsedBytes = data.Size };
             }
 
             // The search can read the whole database, so it comes last.

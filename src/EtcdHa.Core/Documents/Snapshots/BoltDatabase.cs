@@ -76,22 +76,23 @@ internal sealed class BoltDatabase
     }
 
     /// <summary>Reads a bucket's key-value pairs in key order.</summary>
-    /// <param name="onlyEnd">Whether to read only the entries on the bucket's last page.</param>
+    /// <param name="onlyEnd">Whether to read only the keys on the bucket's last page. The values are then empty.</param>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public void Read(Bucket bucket, EntryAction visit, bool onlyEnd = false)
     {
+        EntryAction visitEntry = onlyEnd ? (key, _) => visit(key, []) : visit;
         try
         {
             ulong root = BinaryPrimitives.ReadUInt64LittleEndian(bucket.Value);
             if (root != 0)
             {
-                Walk(root, [], [], 0, areBuckets: false, visit, onlyEnd);
+                Walk(root, [], [], 0, areBuckets: false, visitEntry, onlyEnd);
             }
             else if (bucket.Value.Length >= 2 * BoltPage.HeaderLength
                 && new BoltPage(0, bucket.Value.AsSpan(BoltPage.HeaderLength), [], []) is { Kind: BoltPage.Kinds.Leaf } page)
             {
                 // bbolt stores a small bucket inline: the bucket's only page directly follows the bucket's header.
-                ReadLeaf(page, areBuckets: false, visit);
+                ReadLeaf(page, areBuckets: false, visitEntry);
             }
             else
             {
@@ -171,7 +172,7 @@ internal sealed class BoltDatabase
     private void Walk(
         ulong id, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, int depth, bool areBuckets, EntryAction visit, bool onlyEnd = false)
     {
-        BoltPage page = Load(id, from, to);
+        BoltPage page = Load(id, from, to, skipsValues: onlyEnd);
         if (page.Kind == BoltPage.Kinds.Leaf)
         {
             ReadLeaf(page, areBuckets, visit);
@@ -204,7 +205,7 @@ internal sealed class BoltDatabase
         ArrayPool<byte>.Shared.Return(own);
     }
 
-    private BoltPage Load(ulong id, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)
+    private BoltPage Load(ulong id, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, bool skipsValues = false)
     {
         _cancellationToken.ThrowIfCancellationRequested();
         Claim(_used, id, 1);
@@ -224,8 +225,38 @@ internal sealed class BoltDatabase
             Array.Resize(ref _page, (int)length);
         }
 
-        Fill(id, _meta.PageSize, (int)length - _meta.PageSize);
-        return new BoltPage(id, _page.AsSpan(0, (int)length), from, to);
+        var page = new BoltPage(id, _page.AsSpan(0, (int)length), from, to);
+        if (skipsValues && page.Kind == BoltPage.Kinds.Leaf)
+        {
+            FillKeys(page);
+        }
+        else
+        {
+            Fill(id, _meta.PageSize, (int)length - _meta.PageSize);
+        }
+
+        return page;
+    }
+
+    // The values of one leaf can have many megabytes.
+    private void FillKeys(BoltPage leaf)
+    {
+        int elementsEnd = Math.Min(BoltPage.HeaderLength + (leaf.Count * BoltPage.ElementLength), leaf.Bytes.Length);
+        int filled = Math.Max(elementsEnd, _meta.PageSize);
+        Fill(leaf.Id, _meta.PageSize, filled - _meta.PageSize);
+        for (int element = BoltPage.HeaderLength; element < elementsEnd; element += BoltPage.ElementLength)
+        {
+            long start = (long)element + BinaryPrimitives.ReadUInt32LittleEndian(leaf.Bytes[(element + 4)..]);
+            long end = start + BinaryPrimitives.ReadUInt32LittleEndian(leaf.Bytes[(element + 8)..]);
+
+            // BoltPage rejects a key that is out of bounds or overlaps another one.
+            if (end > filled && end <= leaf.Bytes.Length)
+            {
+                int missing = (int)Math.Max(start, filled);
+                filled = (int)end;
+                Fill(leaf.Id, missing, filled - missing);
+            }
+        }
     }
 
     private void Fill(ulong id, int start, int length)

@@ -30,6 +30,12 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
         BoltMeta? found = ReadAt(stream, 0);
         for (int size = SmallestPage; size <= LargestPage; size *= 2)
         {
+            // As in bbolt, the page size is only guessed if the first meta page is invalid.
+            if (found is not null && found.PageSize != size)
+            {
+                continue;
+            }
+
             if (ReadAt(stream, size) is { } second && second.PageSize == size && !(found?.Transaction > second.Transaction))
             {
                 found = second;

@@ -57,12 +57,9 @@ internal static class CopyReader
 
         async Task<HostFacts> ReadAsync(HostFacts host)
         {
-            List<OtherDatabase> read = [];
-            foreach (OtherDatabase database in host.OtherDatabases.Where(isWanted).Take(MaxDatabases))
-            {
-                read.Add(await database.ReadAsync(hosts, host.Member, facts.IsUnmarked ? null : facts.Identity.Uid, cancellationToken));
-            }
-
+            string[] paths = [.. host.OtherDatabases.Where(isWanted).Take(MaxDatabases).Select(database => database.Path)];
+            OtherDatabase[] read =
+                await OtherDatabase.ReadAsync(hosts, host.Member, paths, facts.IsUnmarked ? null : facts.Identity.Uid, cancellationToken);
             return host with { OtherDatabases = [.. read.UnionBy(host.OtherDatabases, database => database.Path)] };
         }
     }

@@ -70,7 +70,7 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
         HostFacts host, string path, bool hasEtcdFailed, CancellationToken cancellationToken)
     {
         RemoteFile file = await RemoteFile.OpenAsync(await hosts.OpenAsync(host.Member, cancellationToken), path, cancellationToken);
-        string? damage = await HostDatabase.DamageAsync(file, cancellationToken);
+        string? damage = await HostDatabase.DamageAsync(hosts, host.Member, path, cancellationToken);
         VerifiedDatabase? partly = damage is null ? null : new(damage);
         return file.Length > MaxLength ? partly : await FactLimits.OrAsync(ReadAllAsync(), _ => partly);
 

@@ -448,10 +448,15 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // called at least once before the old data is moved aside.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        return _revisions ??= state.Members.Select(state.RecordOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions
-            ?? RestoreRevisions.After(
-                Math.Max(state.NewestKnownRevision, await Inspector.NewestKnownAsync(state, state.Members, cancellationToken)),
-                context.Clock.GetUtcNow());
+        _revisions ??= state.Members.Select(state.RecordOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions;
+        if (_revisions is null)
+        {
+            RestoreState now = state with { Databases = await Inspector.ReadDatabasesAsync(state.Hosts.Values, cancellationToken) };
+            long newest = Math.Max(state.NewestKnownRevision, now.NewestRevisionOf(state.Members));
+            _revisions = RestoreRevisions.After(newest, context.Clock.GetUtcNow());
+        }
+
+        return _revisions;
     }
 
     private PlanRequest Install(RestoreState state, EtcdTopology topology, IReadOnlyList<EtcdMember> members)

@@ -2,7 +2,6 @@ using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
-using EtcdHa.Core.Host.DataDirectory;
 
 namespace EtcdHa.Core.Features.Restore;
 
@@ -28,7 +27,7 @@ internal sealed class NewerCopies(ClusterFacts facts, RestoreRequest request)
         IReadOnlyList<EtcdBackup> backups = folder is null ? [] : BackupFiles.FindIn(folder);
         ClusterFacts facts = known with
         {
-            Hosts = await Task.WhenAll(state.Hosts.Values.OrderBy(host => host.Member.Name).Select(WithPositionAsync)),
+            Hosts = [.. state.Hosts.Values.OrderBy(host => host.Member.Name).Select(WithPosition)],
             Backups = backups,
             BackupFolder = folder,
             Snapshots = state.Source.Content is { } content ? [new(content, state.Source.Backup)] : [],
@@ -45,10 +44,7 @@ internal sealed class NewerCopies(ClusterFacts facts, RestoreRequest request)
         facts = await CopyReader.WithDatabasesAsync(facts, context.Hosts, _ => true, cancellationToken);
         return new(CopyReader.WithFiles(facts, files, readsUndo: true, cancellationToken), request);
 
-        async Task<HostFacts> WithPositionAsync(HostFacts host) => host.Data.DatabaseSize is null ? host : host with
-        {
-            Position = await HostDatabase.PositionAsync(context.Hosts, host.Member, HostDatabase.PathOf(known.Topology), cancellationToken),
-        };
+        HostFacts WithPosition(HostFacts host) => host with { Position = state.DatabaseOf(host.Member).Position };
     }
 
     /// <summary>Returns the line for the plan; empty if no copy may be newer.</summary>

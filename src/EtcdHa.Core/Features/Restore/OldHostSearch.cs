@@ -9,7 +9,6 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Restore;
@@ -45,7 +44,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
             return OldHosts.None;
         }
 
-        ClusterFacts facts = await ReadFactsAsync(cancellationToken);
+        ClusterFacts facts = KnownFacts();
         IReadOnlyList<OldPeer> named = OldPeers.Of(facts, request);
         OldPeer[] peers = [.. named.Concat(await HintsAsync(facts, cancellationToken)).DistinctBy(peer => peer.Url.Host)];
         OldPeer[] lost = [.. context.Topology.Members.Where(member => !state.Hosts.ContainsKey(member.Name)).Select(AsLost)];
@@ -97,18 +96,13 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
 
     private ClusterIdentity WithSavedCa(ClusterIdentity cluster) => cluster with { Cas = [.. cluster.Cas, .. SavedCa?.Fingerprints ?? []] };
 
-    private async Task<ClusterFacts> ReadFactsAsync(CancellationToken cancellationToken)
+    private ClusterFacts KnownFacts()
     {
         EtcdTopology? staged = TopologyStore.FindStaged(context.StagingPath);
         ClusterFacts facts = context.Guard?.Facts ?? new(context.Topology, new(context.StagingPath), [], context.Clock.GetUtcNow());
-        string database = HostDatabase.PathOf(context.Topology);
-        HostFacts[] hosts = await Task.WhenAll(state.Hosts.Values.Select(async host => !host.Data.HasMember ? host : host with
-        {
-            StoredMembers = await HostDatabase.MembersAsync(context.Hosts, host.Member, database, cancellationToken),
-        }));
         return facts with
         {
-            Hosts = hosts,
+            Hosts = [.. state.Hosts.Values.Select(host => host with { StoredMembers = state.DatabaseOf(host.Member).Members })],
             Staged = facts.Staged with { Topology = staged is not null && TopologyStore.IsSameCluster(staged, Original) ? staged : null },
             Snapshots = state.Source.Content is { } content ? [new(content, state.Source.Backup)] : [],
         };

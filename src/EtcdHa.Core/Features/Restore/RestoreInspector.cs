@@ -4,7 +4,6 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
@@ -40,11 +39,48 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         RestoreCa ca = RequireValidRequest();
         EtcdTopology topology = TopologyStore.WithSettings(
             TopologyStore.WithCaKeyHost(context.Topology, TopologyStore.FindStaged(context.StagingPath)), context.StagingPath);
-
-        // Verify the snapshot while the hosts are inspected. If both fail, report the snapshot, regardless of which failed first.
         Task<RestoreSource> opening = Task.Run(() => _source ??= OpenSource(cancellationToken), cancellationToken);
+
+        // Counting the keys takes as long as all the rest, and needs nothing from the hosts.
+        using var optional = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task counting = CountKeysAsync(opening, context.Guard?.Facts.Quorum, optional.Token);
+        try
+        {
+            (RestoreState state, EtcdQuorum? running) = await InspectAsync(topology, ca, opening, cancellationToken);
+            if (running is null)
+            {
+                return state;
+            }
+
+            // The cluster may have had no quorum when the guard saw it.
+            await counting;
+            await CountKeysAsync(opening, running, cancellationToken);
+            return state with { IsLive = true, KeyCounts = _keyCounts ?? [] };
+        }
+        finally
+        {
+            await optional.CancelAsync();
+            await counting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // Only the confirmation shows the counts, so the plan after the lock does not count again.
+    private async Task CountKeysAsync(Task<RestoreSource> opening, EtcdQuorum? quorum, CancellationToken cancellationToken)
+    {
+        if (request.RollsBack && quorum is { HasQuorum: true })
+        {
+            _keyCounts ??= await RestoreKeyCounts.DescribeAsync(context, await opening, quorum, cancellationToken);
+        }
+    }
+
+    // Also returns the cluster that a rollback replaces; null if it has no quorum.
+    private async Task<(RestoreState State, EtcdQuorum? Running)> InspectAsync(
+        EtcdTopology topology, RestoreCa ca, Task<RestoreSource> opening, CancellationToken cancellationToken)
+    {
+        // Verify the snapshot while the hosts are inspected. If both fail, report the snapshot, regardless of which failed first.
         Task<IReadOnlyDictionary<string, HostFacts>> hosts = ObserveHostsAsync(cancellationToken);
-        await Task.WhenAll(opening, hosts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Task<Dictionary<string, DatabaseSummary>> databases = ReadDatabasesAfterAsync();
+        await Task.WhenAll(opening, hosts, databases).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         RestoreSource source = await opening;
         EtcdTopology desired = request.OnlyMember is { } only
             ? topology.Without([.. topology.Members.Where(m => m.Name != only)])
@@ -54,6 +90,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         var state = new RestoreState(Bootstrapped(desired, token, origin.Uid), source, ca, await hosts)
         {
             Dropped = [.. topology.Members.Except(desired.Members)],
+            Databases = await databases,
         };
 
         // An interrupted restore of this snapshot has passed the check, and may have changed the topology's addresses since.
@@ -69,12 +106,27 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
             throw new EtcdClusterException(EtcdError.RestoreWithoutQuorum, names) { Subject = topology };
         }
 
-        if (Resumed(state, origin.Uid) is { } resumed && !await HasPassedRevisionAsync(resumed, cancellationToken))
+        if (Resumed(state, origin.Uid) is { } resumed && !HasPassedRevision(resumed))
         {
             state = resumed;
         }
 
-        state = await WithManifestsAsync(await WithSizesAsync(state, cancellationToken), cancellationToken);
+        Task<RestoreState> completing = CompleteAsync(state, origin, isResumed, cancellationToken);
+        Task<EtcdQuorum?> running = request.RollsBack && state.Pending.Length > 0
+            ? checks.FindRunningAsync(state, cancellationToken)
+            : Task.FromResult<EtcdQuorum?>(null);
+        await Task.WhenAll(completing, running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return (await completing, await running);
+
+        async Task<Dictionary<string, DatabaseSummary>> ReadDatabasesAfterAsync()
+            => await ReadDatabasesAsync((await hosts).Values, cancellationToken);
+    }
+
+    // Adds the manifests, the other copies of the data, the old hosts, and what follows from them.
+    private async Task<RestoreState> CompleteAsync(
+        RestoreState state, RestoreOrigin origin, bool isResumed, CancellationToken cancellationToken)
+    {
+        state = await WithManifestsAsync(WithSizes(state), cancellationToken);
         if (!request.IsCopy && !isResumed && context.Guard is { } guard)
         {
             _copies ??= await NewerCopies.ReadAsync(context, guard.Facts, request, state, cancellationToken);
@@ -84,14 +136,9 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
             }
         }
 
-        _newestKnown ??= Math.Max(origin.HighestRevision, await NewestKnownAsync(state, state.Pending, cancellationToken));
+        _newestKnown ??= Math.Max(origin.HighestRevision, state.NewestRevisionOf(state.Pending));
         OldHosts oldHosts = state.Pending.Length == 0 ? OldHosts.None : await FindOldHostsAsync(state, isResumed, cancellationToken);
-
-        // Only the confirmation shows the counts, so the plan after the lock does not count again.
-        EtcdQuorum? running =
-            request.RollsBack && state.Pending.Length > 0 ? await checks.FindRunningAsync(state, cancellationToken) : null;
-        _keyCounts ??= running is null ? [] : await RestoreKeyCounts.DescribeAsync(context, source, running, cancellationToken);
-        long sourceRevision = await SourceRevisionAsync(state, cancellationToken);
+        long sourceRevision = state.NewestRevisionOf(state.Pending.Where(member => member == state.Source.Survivor));
         return state with
         {
             NewestKnownRevision = _newestKnown.Value,
@@ -100,8 +147,6 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
             SourceRelation = origin.SourceRelation,
             UndoSnapshot = context.Staging.Snapshots.List()
                 .FirstOrDefault(path => state.Members.Any(m => state.RecordOf(m)?.UndoSnapshot == Path.GetFileName(path))),
-            IsLive = running is not null,
-            KeyCounts = _keyCounts,
             OtherCopies = [.. _copies?.Notes() ?? []],
             SourceRevision = sourceRevision,
             WithoutCertificates = state switch
@@ -231,20 +276,30 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         return RestoreSource.Of(_snapshot, request, cancellationToken);
     }
 
-    private async Task<RestoreState> WithSizesAsync(RestoreState state, CancellationToken cancellationToken)
+    /// <summary>Reads <see cref="RestoreState.Databases"/>.</summary>
+    public async Task<Dictionary<string, DatabaseSummary>> ReadDatabasesAsync(
+        IEnumerable<HostFacts> hosts, CancellationToken cancellationToken)
+    {
+        string path = HostDatabase.PathOf(context.Topology);
+        EtcdMember[] members = [.. hosts.Where(host => host.Data.HasMember).Select(host => host.Member)];
+        DatabaseSummary[] found =
+            await Task.WhenAll(members.Select(member => HostDatabase.SummaryAsync(context.Hosts, member, path, cancellationToken)));
+        return members.Select(member => member.Name).Zip(found).ToDictionary();
+    }
+
+    private static RestoreState WithSizes(RestoreState state)
     {
         if (state.Source.Survivor is not { } survivor || !state.Pending.Contains(survivor))
         {
             return state with { DatabaseSize = state.Source.Content?.DatabaseSize ?? 0 };
         }
 
-        string path = HostDatabase.PathOf(state.Desired);
+        DatabaseSummary database = state.DatabaseOf(survivor);
         return state with
         {
-            DatabaseSize = await HostDatabase.SizeAsync(context.Hosts, survivor, path, cancellationToken) ?? 0,
-            SurvivorMinor = await HostDatabase.MinorAsync(context.Hosts, survivor, path, cancellationToken),
-            SurvivorVoters =
-                (await HostDatabase.MembersAsync(context.Hosts, survivor, path, cancellationToken))?.Current.Count(m => !m.IsLearner) ?? 0,
+            DatabaseSize = database.Size ?? 0,
+            SurvivorMinor = database.Minor,
+            SurvivorVoters = database.Members?.Current.Count(m => !m.IsLearner) ?? 0,
         };
     }
 
@@ -305,23 +360,12 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         return error;
     }
 
-    private Task<long> SourceRevisionAsync(RestoreState state, CancellationToken cancellationToken)
-        => NewestKnownAsync(state, [.. state.Pending.Where(member => member == state.Source.Survivor)], cancellationToken);
-
     // Another restore may have come after the interrupted one. Resuming would then reuse revisions that clients have seen.
-    private async Task<bool> HasPassedRevisionAsync(RestoreState resumed, CancellationToken cancellationToken)
+    private static bool HasPassedRevision(RestoreState resumed)
     {
         EtcdMember[] old = [.. resumed.Members.Where(m => !resumed.IsRestored(m))];
         long? first = resumed.Members.Min(m => resumed.RecordOf(m)?.Revisions.First);
-        return await NewestKnownAsync(resumed, old, cancellationToken) >= first;
-    }
-
-    /// <summary>Returns the highest revision in the source and in the members' data; 0 if none is known.</summary>
-    public async Task<long> NewestKnownAsync(RestoreState state, EtcdMember[] members, CancellationToken cancellationToken)
-    {
-        DataPosition?[] found = await Task.WhenAll(members.Where(m => state.Hosts[m.Name].Data.HasMember)
-            .Select(m => HostDatabase.PositionAsync(context.Hosts, m, HostDatabase.PathOf(state.Desired), cancellationToken)));
-        return found.Append(state.Source.Content is { } content ? DataPosition.Of(content) : null).Max(p => p?.Revision) ?? 0;
+        return resumed.NewestRevisionOf(old) >= first;
     }
 
     // A manifest that was moved aside counts if an interrupted restore moved it, or if it has this cluster's token, as after an uninstall.

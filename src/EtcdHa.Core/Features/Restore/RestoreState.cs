@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
@@ -28,6 +29,9 @@ internal sealed record RestoreState(
 
     /// <summary>The number of voters that the data of the surviving member lists; 0 for a snapshot.</summary>
     public int SurvivorVoters { get; init; }
+
+    /// <summary>The databases of the hosts that have one, by member name.</summary>
+    public IReadOnlyDictionary<string, DatabaseSummary> Databases { get; init; } = new Dictionary<string, DatabaseSummary>();
 
     /// <summary>The manifests that the restore edits instead of replacing, by member name.</summary>
     public IReadOnlyDictionary<string, KeptManifest> Manifests { get; init; } = new Dictionary<string, KeptManifest>();
@@ -91,6 +95,15 @@ internal sealed record RestoreState(
         Version? kept = manifest is not null && ManifestDifference.ImageOf(manifest.Text) is { } image ? EtcdImage.VersionIn(image) : null;
         Version? after = EtcdImage.VersionIn(EtcdManifest.ImageOf(Desired, manifest?.Text));
         return (kept ?? Hosts[member.Name].Etcd.ManifestVersion, after);
+    }
+
+    public DatabaseSummary DatabaseOf(EtcdMember member) => Databases.GetValueOrDefault(member.Name, DatabaseSummary.Unknown);
+
+    /// <summary>Returns the highest revision in the source and in the members' data; 0 if none is known.</summary>
+    public long NewestRevisionOf(IEnumerable<EtcdMember> members)
+    {
+        DataPosition? source = Source.Content is { } content ? DataPosition.Of(content) : null;
+        return members.Select(member => DatabaseOf(member).Position).Append(source).Max(position => position?.Revision) ?? 0;
     }
 
     /// <summary>Returns the quota in a member's kept manifest, in bytes; null if no manifest is kept.</summary>

@@ -86,24 +86,35 @@ internal sealed record OtherDatabase(string Path)
         }
     }
 
+    /// <summary>Reads databases of one host. All of them share two requests, which run at the same time.</summary>
     /// <param name="uid">The UID to search for, which reads the whole file; null to skip that.</param>
-    public async Task<OtherDatabase> ReadAsync(ClusterHosts hosts, EtcdMember member, string? uid, CancellationToken cancellationToken)
+    public static async Task<OtherDatabase[]> ReadAsync(
+        ClusterHosts hosts, EtcdMember member, IReadOnlyList<string> paths, string? uid, CancellationToken cancellationToken)
     {
-        string script = $"""
-            set -- {PosixShell.Quote(UnixPath.Parent(UnixPath.Parent(Path)))}/wal/*.wal
-            [ ! -f "$1" ] || echo "log-head|$(od -An -v -tx1 -N 256 -- "$1" | tr -d ' \n')"
+        if (paths.Count == 0)
+        {
+            return [];
+        }
+
+        HostQuery<HostAnswer> query = new(string.Join('\n', paths.Select(IdentityScript)), answer => answer);
+        Task<EtcdSnapshot?[]> outlining = HostDatabase.OutlinesAsync(hosts, member, paths, cancellationToken);
+        Task<HostAnswer?> identifying = hosts.QueryIfReachableAsync(member, query, cancellationToken);
+        await Task.WhenAll(outlining, identifying);
+        HostAnswer? identities = await identifying;
+        return [.. (await outlining).Select(Combine)];
+
+        string IdentityScript(string path, int index) => $"""
+            set -- {PosixShell.Quote(UnixPath.Parent(UnixPath.Parent(path)))}/wal/*.wal
+            [ ! -f "$1" ] || echo "log-head|{index}|$(od -An -v -tx1 -N 256 -- "$1" | tr -d ' \n')"
             uid={PosixShell.Quote(uid ?? "")}
-            if [ -n "$uid" ] && LC_ALL=C timeout 3 grep -qaF -- "$uid" {PosixShell.Quote(Path)}; then echo 'has-uid|'; fi
-            """;
-        EtcdSnapshot? outline = await HostDatabase.OutlineAsync(hosts, member, Path, cancellationToken);
-        HostAnswer? answer =
-            await hosts.QueryIfReachableAsync(
-                member, new HostQuery<HostAnswer>(script.ReplaceLineEndings("\n"), a => a), cancellationToken);
-        return this with
+            if [ -n "$uid" ] && LC_ALL=C timeout 3 grep -qaF -- "$uid" {PosixShell.Quote(path)}; then echo "has-uid|{index}|"; fi
+            """.ReplaceLineEndings("\n");
+
+        OtherDatabase Combine(EtcdSnapshot? outline, int index) => new(paths[index])
         {
             WasRead = true,
-            Content = outline is null ? null : outline with { ClusterUid = answer?.Value("has-uid") is null ? null : uid },
-            ClusterId = ClusterIdIn(answer?.Value("log-head")),
+            Content = outline is null ? null : outline with { ClusterUid = identities?.Value($"has-uid|{index}") is null ? null : uid },
+            ClusterId = ClusterIdIn(identities?.Value($"log-head|{index}")),
         };
     }
 

@@ -472,6 +472,34 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_inspection_before_a_rollback_needs_two_more_requests_for_all_old_data_directories_together()
+    {
+        await BuildAsync();
+        _etcd.Running = Cluster.Topology;
+        int without = await CountRequestsAsync();
+        for (int day = 1; day <= 3; day++)
+        {
+            string database = $"{Cluster.Topology.DataDirectory}.2026010{day}T000000Z/member/snap/db";
+            Cluster.Host.Write(database, "");
+            await File.WriteAllBytesAsync(Cluster.Host[database], Snapshot[..^32], Token);
+        }
+
+        Assert.Equal(without + 2, await CountRequestsAsync());
+
+        async Task<int> CountRequestsAsync()
+        {
+            RestoreRequest request = Survivor with { RollsBack = true };
+            await using ClusterHosts hosts = Cluster.Connections();
+            await using EtcdClusterClient health = Health(hosts);
+            ClusterContext context = await Cluster.Context(hosts, health).GuardedAsync(request);
+            using var inspector = new RestoreInspector(context, request, new(context, request));
+            int before = Cluster.Host.Traffic.Count;
+            Assert.True((await inspector.ObserveAsync(Token)).IsLive);
+            return Cluster.Host.Traffic.Count - before;
+        }
+    }
+
+    [Fact]
     public async Task A_rollback_is_planned_although_its_keys_cannot_be_counted()
     {
         await BuildAsync();
