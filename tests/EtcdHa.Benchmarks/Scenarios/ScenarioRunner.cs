@@ -20,6 +20,7 @@ internal static class ScenarioRunner
         ("DeadBackup", 1, DeadHosts.BackupAsync),
         ("DeadRestore", 1, DeadHosts.RestoreAsync),
         ("Fleet", 1, RunningCluster.FleetAsync),
+        ("SlowLink", 3, SlowLink.MeasureAsync),
         ("Backup", 3, Recovery.BackupAsync),
         ("Restore", 1, Recovery.RestoreAsync),
         ("Rollback", 1, Recovery.RollbackAsync),

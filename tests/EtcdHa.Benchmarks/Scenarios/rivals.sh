@@ -58,8 +58,8 @@ health() { timed etcdctl --endpoints "https://${addresses[0]}:2379" endpoint hea
 # A member keeps its newest 5000 writes in memory and in its log, and the lab's disks are in memory too. So one local etcd takes the
 # writes, and the cluster is restored from its snapshot. The writes leave free pages, which count toward the quota until they are
 # defragmented.
-fill() { # MEGABYTES
-    local key url=http://127.0.0.1:23790 programs=${ETCDHA_TEST_NEWEST_ETCD%/*}
+fill_by() { # FUNCTION [ARGUMENT]
+    local url=http://127.0.0.1:23790 programs=${ETCDHA_TEST_NEWEST_ETCD%/*}
     mkdir -p backups
     etcdctl --endpoints "https://${addresses[0]}:2379" snapshot save backups/snapshot.db
     "$programs/etcdutl" snapshot restore backups/snapshot.db --data-dir filled
@@ -67,7 +67,7 @@ fill() { # MEGABYTES
         --quota-backend-bytes $((8 << 30)) &
     trap 'kill $!' EXIT
     until "$programs/etcdctl" --endpoints $url endpoint health; do :; done
-    for key in $(seq "$1"); do head -c 1000000 /dev/urandom | "$programs/etcdctl" --endpoints $url put "$1-$key" >/dev/null; done
+    "$@" >/dev/null
     "$programs/etcdctl" --endpoints $url --command-timeout 10m defrag
     "$programs/etcdctl" --endpoints $url snapshot save backups/snapshot.db
     trap - EXIT
@@ -76,6 +76,29 @@ fill() { # MEGABYTES
     rm -r filled
     restore
 } >&2
+
+put_megabytes() { # COUNT
+    local key
+    for key in $(seq "$1"); do head -c 1000000 /dev/urandom | "$programs/etcdctl" --endpoints "$url" put "$1-$key"; done
+}
+
+# 20,000 small objects, and then a few large ones. The database has about 46 MB.
+put_objects() {
+    local namespace
+    for namespace in $(seq 200); do
+        # The empty lines separate the conditions and the two lists of requests.
+        {
+            echo
+            head -c 127500 /dev/urandom | base64 -w 1700 | nl -w 1 -s ' ' | sed "s,^,put /registry/pods/team-$namespace/web-,"
+            printf '\n\n'
+        } | "$programs/etcdctl" --endpoints "$url" txn
+    done
+    put_megabytes 5
+}
+
+fill() { fill_by put_megabytes "$1"; } # MEGABYTES
+
+fill_with_objects() { fill_by put_objects; }
 
 restart_member() { # NAME=ADDRESS SED-EXPRESSION
     ssh "${1%=*}" "sudo sh -ec 'sed \"$2\" $manifest >/etc/kubernetes/new; mv /etc/kubernetes/new $manifest'"
