@@ -18,6 +18,12 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
     /// <summary>Called by PowerShell for every runspace that imports the module.</summary>
     public void OnImport()
     {
+        // A policy that constrains the session may also block single libraries. A command would find that out only while it runs.
+        if (new SessionState().LanguageMode != PSLanguageMode.FullLanguage)
+        {
+            DependencyLoadContext.Instance.LoadAll();
+        }
+
         AssemblyLoadContext.Default.Resolving += ResolveCore;
         Formatting.SessionTypes.Add();
     }
@@ -45,6 +51,21 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
         // platform.
         private static readonly string Compiled =
             Path.Combine(Folder, $"net{Environment.Version.Major}-{RuntimeInformation.RuntimeIdentifier}");
+
+        public void LoadAll()
+        {
+            foreach (string path in Directory.EnumerateFiles(Folder, "*.dll"))
+            {
+                try
+                {
+                    LoadFromAssemblyName(new(Path.GetFileNameWithoutExtension(path)));
+                }
+                catch (Exception e) when (e is FileLoadException or BadImageFormatException)
+                {
+                    throw new EtcdStagingException(e, EtcdError.ModuleFileBlocked, path, e.GetBaseException().Message.Trim().TrimEnd('.'));
+                }
+            }
+        }
 
         // Returns null for .NET, PowerShell and EtcdHa.Model, so that the default context supplies them.
         protected override Assembly? Load(AssemblyName assemblyName)

@@ -36,6 +36,7 @@ internal static class ErrorRecords
             [EtcdError.RetentionPolicyRequired] = ErrorCategory.InvalidArgument,
             [EtcdError.SnapshotAuthEnabled] = ErrorCategory.PermissionDenied,
             [EtcdError.SnapshotInvalid] = ErrorCategory.InvalidData,
+            [EtcdError.ModuleFileBlocked] = ErrorCategory.PermissionDenied,
             [EtcdError.NothingToSalvage] = ErrorCategory.InvalidData,
             [EtcdError.ExcludedKeyNotFound] = ErrorCategory.ObjectNotFound,
             [EtcdError.SnapshotDecryptionFailed] = ErrorCategory.InvalidData,

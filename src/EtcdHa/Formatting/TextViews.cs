@@ -35,11 +35,12 @@ public static class TextViews
     /// <param name="operation">The operation.</param>
     /// <param name="format">Formats a group of detail objects with PowerShell's default view. It is called once per object type, because a
     /// table can show only one type.</param>
-    public static IReadOnlyList<string> Operation(EtcdOperation operation, Func<object[], string> format) =>
+    public static IReadOnlyList<string> Operation(EtcdOperation operation, ScriptBlock format) =>
     [
         $"{operation} ({Display.Took(operation.Duration)})",
         .. operation.Details.GroupBy(detail => detail.GetType())
-            .SelectMany(details => format([.. details]).ReplaceLineEndings("\n").Trim('\n').Split('\n').Prepend("")),
+            .Select(details => $"{format.InvokeReturnAsIs([details.ToArray()])}")
+            .SelectMany(text => text.ReplaceLineEndings("\n").Trim('\n').Split('\n').Prepend("")),
         .. operation.Quorum is { } quorum ? ["", $"Cluster: {StatusSummary.Quorum(quorum)}"] : Array.Empty<string>(),
     ];
 

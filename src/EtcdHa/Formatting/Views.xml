@@ -8,6 +8,7 @@
   Table   One row per object. Group: the label of the group headings. View: the name for Format-Table -View. Wrap: wraps long cells.
   List    One line per property.
   Text    A script that returns lines of text. Color: the method of Display.cs that colors a line, instead of Color.
+          A script calls .NET only through ViewMethod.cs, so that it also works in constrained language mode.
   Column  The name of a property, which is also the header.
           Label: a different header. As: the method of Display.cs that formats the value. Row: a method that receives the whole object.
           Tone: colors errors and warnings. Width: a fixed width, so that rows appear as they arrive. Optional: omitted if empty.
@@ -135,13 +136,13 @@
     <Column>Mode</Column>
     <Column Row="TargetAndReason">Target</Column>
   </Table>
-  <Table Type="EtcdMemberRemoval" Wrap="true">
+  <Table Type="EtcdMemberRemoval">
     <Column>Member</Column>
+    <Column>HostName</Column>
     <Column>Status</Column>
     <Column Align="Right">Changed</Column>
     <Column>WasRunning</Column>
     <Column As="Took" Align="Right">Duration</Column>
-    <Column>QuorumEffect</Column>
   </Table>
   <Table Type="EtcdDefragmentation">
     <Column>Member</Column>
@@ -190,7 +191,7 @@
     <Column WrapsAfter="35" Row="MembersAndEvidence">Evidence</Column>
   </Table>
   <Text Type="EtcdAction" Color="LineColor">
-    $_ -is [EtcdHa.EtcdAction] ? [EtcdHa.Formatting.TextViews]::Action($_, $Host, $PWD) : "$_"
+    $_ -is [EtcdHa.EtcdAction] ? [EtcdHa.Formatting.ViewMethod]::ToString('Action', ($_, $Host, $PWD)) : "$_"
   </Text>
   <List Type="EtcdClusterRestore">
     <Column>Source</Column>
@@ -244,7 +245,7 @@
     <Column WrapsAfter="58">Reason</Column>
   </Table>
   <Text Type="EtcdClusterStatus" Color="LineColor">
-    $_ -is [EtcdHa.EtcdClusterStatus] ? [EtcdHa.Formatting.TextViews]::Cluster($_, $Host, $PWD) : "$_"
+    $_ -is [EtcdHa.EtcdClusterStatus] ? [EtcdHa.Formatting.ViewMethod]::ToString('Cluster', ($_, $Host, $PWD)) : "$_"
   </Text>
   <Table Type="EtcdClusterStatus" View="Table">
     <Column>Cluster</Column>
@@ -279,7 +280,7 @@
     <Column WrapsAfter="50">Message</Column>
   </Table>
   <Text Type="EtcdHostCheck" Color="LineColor" Compact="true">
-    $_ -is [EtcdHa.EtcdHostCheck] ? [EtcdHa.Formatting.TextViews]::HostCheck($_, $Host, $PWD) : "$_"
+    $_ -is [EtcdHa.EtcdHostCheck] ? [EtcdHa.Formatting.ViewMethod]::ToString('HostCheck', ($_, $Host, $PWD)) : "$_"
   </Text>
   <Table Type="EtcdHostCheck" View="Table" Wrap="true">
     <Column Tone="true">Severity</Column>
@@ -355,7 +356,7 @@
     <Column Row="PathAndFindings" LocalPath="true">Path</Column>
   </Table>
   <Text Type="EtcdDatabaseRepair" Color="LineColor">
-    $_ -is [EtcdHa.EtcdDatabaseRepair] ? [EtcdHa.Formatting.TextViews]::DatabaseRepair($_, $Host, $PWD) : "$_"
+    $_ -is [EtcdHa.EtcdDatabaseRepair] ? [EtcdHa.Formatting.ViewMethod]::ToString('DatabaseRepair', ($_, $Host, $PWD)) : "$_"
   </Text>
   <Table Type="EtcdSalvageFinding" Wrap="true">
     <Column>State</Column>
@@ -416,7 +417,9 @@
     <Column>EtcdVersion</Column>
     <Column>KubernetesVersion</Column>
   </Table>
-  <Text Type="EtcdPlan">$_ -is [EtcdHa.EtcdPlan] ? [EtcdHa.Formatting.Display]::Plan($_, $Host) : $_.Summary</Text>
+  <Text Type="EtcdPlan">
+    $_ -is [EtcdHa.EtcdPlan] ? [EtcdHa.Formatting.ViewMethod]::ToString('Plan', ($_, $Host)) : $_.Summary
+  </Text>
   <Table Type="EtcdPlanStep" Wrap="true">
     <Column Align="Right">Number</Column>
     <Column>Component</Column>
@@ -425,8 +428,8 @@
     <Column Row="PlannedTargetAndReason">Target</Column>
   </Table>
   <Text Type="EtcdOperation">
-    $format = { $args[0] | Out-String -Width ([EtcdHa.Formatting.TextViews]::Width($Host)) }
-    $_ -is [EtcdHa.EtcdOperation] ? [EtcdHa.Formatting.TextViews]::Operation($_, $format) : "$_"
+    $format = { $args[0] | Out-String -Width ([EtcdHa.Formatting.ViewMethod]::ToString('Width', (,$Host))) }
+    $_ -is [EtcdHa.EtcdOperation] ? [EtcdHa.Formatting.ViewMethod]::ToString('Operation', ($_, $format)) : "$_"
   </Text>
   <Table Type="EtcdPhase" Wrap="true">
     <Column>Id</Column>

@@ -2,7 +2,10 @@
 <!-- Transforms Views.xml into a PowerShell format file. -->
 <xsl:stylesheet version="1.0" xmlns:xsl="http://www.w3.org/1999/XSL/Transform">
   <xsl:output indent="yes" />
-  <xsl:variable name="display">[EtcdHa.Formatting.Display]::</xsl:variable>
+
+  <!-- A call has the form {call}Name{with}array of arguments), so that it also works in constrained language mode. See ViewMethod.cs. -->
+  <xsl:variable name="call">[EtcdHa.Formatting.ViewMethod]::ToString('</xsl:variable>
+  <xsl:variable name="with">', </xsl:variable>
 
   <xsl:template match="/Views">
     <Configuration>
@@ -17,7 +20,7 @@
       <xsl:call-template name="head" />
       <xsl:if test="@Group">
         <GroupBy>
-          <ScriptBlock><xsl:value-of select="concat('$_ -is [EtcdHa.', @Type, '] ? ', $display, 'Group($_) : $_.', @Group)" /></ScriptBlock>
+          <ScriptBlock><xsl:value-of select="concat('$_ -is [EtcdHa.', @Type, '] ? ', $call, 'Group', $with, '(,$_)) : $_.', @Group)" /></ScriptBlock>
           <Label><xsl:value-of select="@Group" /></Label>
         </GroupBy>
       </xsl:if>
@@ -115,7 +118,7 @@
                     <CustomEntry>
                       <CustomItem>
                         <ExpressionBinding>
-                          <ScriptBlock>$c = <xsl:value-of select="concat($display, $color)" />($_); if ($c) { $PSStyle.Foreground.$c + "$_" + $PSStyle.Reset } else { "$_" }</ScriptBlock>
+                          <ScriptBlock>$c = <xsl:value-of select="concat($call, $color, $with)" />(,$_)); if ($c) { $PSStyle.Foreground.$c + "$_" + $PSStyle.Reset } else { "$_" }</ScriptBlock>
                         </ExpressionBinding>
                         <NewLine />
                       </CustomItem>
@@ -139,7 +142,7 @@
           <CustomEntry>
             <CustomItem>
               <ExpressionBinding>
-                <ScriptBlock>@(foreach ($line in $(<xsl:value-of select="." />)) { $c = <xsl:value-of select="concat($display, @Color)" />($line); $c ? $PSStyle.Foreground.$c + "$line" + $PSStyle.Reset : "$line" }) -join "`n"</ScriptBlock>
+                <ScriptBlock>@(foreach ($line in $(<xsl:value-of select="." />)) { $c = <xsl:value-of select="concat($call, @Color, $with)" />(,$line)); $c ? $PSStyle.Foreground.$c + "$line" + $PSStyle.Reset : "$line" }) -join "`n"</ScriptBlock>
               </ExpressionBinding>
             </CustomItem>
           </CustomEntry>
@@ -165,8 +168,8 @@
   <xsl:template name="value">
     <xsl:variable name="computed">
       <xsl:choose>
-        <xsl:when test="@Row"><xsl:value-of select="concat($display, @Row, '($_)')" /></xsl:when>
-        <xsl:when test="@As"><xsl:value-of select="concat($display, @As, '($_.', ., ')')" /></xsl:when>
+        <xsl:when test="@Row"><xsl:value-of select="concat($call, @Row, $with, '(,$_))')" /></xsl:when>
+        <xsl:when test="@As"><xsl:value-of select="concat($call, @As, $with, '(,$_.', ., '))')" /></xsl:when>
       </xsl:choose>
     </xsl:variable>
     <xsl:variable name="text">
@@ -177,13 +180,13 @@
     </xsl:variable>
     <xsl:choose>
       <xsl:when test="@Tone">
-        <ScriptBlock>$t = <xsl:value-of select="concat($display, 'Tone($_.', ., ')')" />; if ($t) { $PSStyle.Formatting.$t + <xsl:value-of select="$text" /> + $PSStyle.Reset } else { <xsl:value-of select="$text" /> }</ScriptBlock>
+        <ScriptBlock>$t = <xsl:value-of select="concat($call, 'Tone', $with, '(,$_.', ., '))')" />; if ($t) { $PSStyle.Formatting.$t + <xsl:value-of select="$text" /> + $PSStyle.Reset } else { <xsl:value-of select="$text" /> }</ScriptBlock>
       </xsl:when>
       <xsl:when test="@WrapsAfter">
-        <ScriptBlock><xsl:value-of select="concat($display, 'LastCell(', $text, ', ', @WrapsAfter, ', $Host)')" /></ScriptBlock>
+        <ScriptBlock><xsl:value-of select="concat($call, 'LastCell', $with, '([string]', $text, ', ', @WrapsAfter, ', $Host))')" /></ScriptBlock>
       </xsl:when>
       <xsl:when test="@LocalPath">
-        <ScriptBlock><xsl:value-of select="concat($display, 'RelativePath(', $text, ', $PWD.ProviderPath)')" /></ScriptBlock>
+        <ScriptBlock><xsl:value-of select="concat($call, 'RelativePath', $with, '([string]', $text, ', $PWD.ProviderPath))')" /></ScriptBlock>
       </xsl:when>
       <xsl:when test="@Row or @As"><ScriptBlock><xsl:value-of select="$text" /></ScriptBlock></xsl:when>
       <xsl:otherwise><PropertyName><xsl:value-of select="." /></PropertyName></xsl:otherwise>
