@@ -48,8 +48,14 @@ internal sealed record Phase(string Id, string Description)
     /// </summary>
     public bool IsAlwaysVerified { get; init; }
 
-    /// <summary>Checks after its run whether none of the pending changes was necessary. The console then leaves the phase out.</summary>
+    /// <summary>Checks after its run whether none of the pending changes was necessary.</summary>
     public Func<bool> WasIdle { get; init; } = () => false;
+
+    /// <summary>Whether the observed state leaves the phase nothing to do. It still runs, in case that state changes.</summary>
+    public bool IsExpectedIdle { get; init; }
+
+    /// <summary>Whether the preview and the prompt list the phase, and the console numbers it.</summary>
+    public bool IsShown => !IsExpectedIdle || Verify is not null || IsPointOfNoReturn;
 
     /// <summary>If false, the phase is left out of the plan, and its preconditions are not checked.</summary>
     public bool IsNeeded => Pending.Count > 0 || Verify is not null;

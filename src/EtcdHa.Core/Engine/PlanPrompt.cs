@@ -25,7 +25,7 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
         string[] notes = [.. plan.LeftOut.Select(failure => $"Left out: {failure.Message}"), .. plan.Notes, .. Quorum(context)];
         string[] risks = [.. Risks(plan, context)];
         string[] details = plan.Details is null ? [] : [plan.Details, ""];
-        string[] full = [.. header, "", .. details, .. plan.Phases.SelectMany(PhaseWithChanges), "", .. notes, .. risks];
+        string[] full = [.. header, "", .. details, .. plan.Shown.SelectMany(PhaseWithChanges), "", .. notes, .. risks];
 
         string[] abovePhases = [.. Wrap(header), ""];
         string[] belowPhases = ["", .. Wrap([.. notes, .. plan.Warnings.Select(warning => $"Warning: {warning}")])];
@@ -63,20 +63,20 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
     private static string[] PhaseLines(ProcedurePlan plan, int room)
     {
         string[] details = plan.BriefDetails is null ? [] : [.. Wrap([plan.BriefDetails]), ""];
-        string[] withChanges = [.. details, .. Wrap(plan.Phases.SelectMany(PhaseWithChanges))];
+        string[] withChanges = [.. details, .. Wrap(plan.Shown.SelectMany(PhaseWithChanges))];
         if (withChanges.Length <= room)
         {
             return withChanges;
         }
 
         const string More = "Run the command with -WhatIf to see every change.";
-        string[] withHosts = [.. details, .. Wrap(plan.Phases.Select(PhaseWithHosts)), More];
+        string[] withHosts = [.. details, .. Wrap(plan.Shown.Select(PhaseWithHosts)), More];
         if (withHosts.Length <= room)
         {
             return withHosts;
         }
 
-        IEnumerable<string> ids = plan.Phases.Select(phase => phase.IsPointOfNoReturn ? $"{phase.Id} (POINT OF NO RETURN)" : phase.Id);
+        IEnumerable<string> ids = plan.Shown.Select(phase => phase.IsPointOfNoReturn ? $"{phase.Id} (POINT OF NO RETURN)" : phase.Id);
         string[] onlyIds = [.. Wrap([$"Phases: {string.Join(", ", ids)}."]), More];
         return [.. WholeFiles(plan.BriefDetails, room - onlyIds.Length), .. onlyIds];
     }
@@ -85,7 +85,7 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
     private static List<string> WholeFiles(string? details, int room)
     {
         List<string> shown = [];
-        int hidden = 0;
+        List<string> hidden = [];
         foreach (string part in details is null ? [] : UnindentedLine().Split(details))
         {
             string[] lines = Wrap([part]);
@@ -95,12 +95,22 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
             }
             else
             {
-                hidden += part.Count(c => c == '\n');
+                hidden.AddRange(part.Split('\n').Skip(1));
             }
         }
 
-        return hidden == 0 ? shown : [.. shown, $"Not shown: {Plural.Of(hidden, "changed line")}."];
+        if (hidden.Count == 0)
+        {
+            return shown;
+        }
+
+        string settings = string.Join(", ", hidden.Select(SettingIn).Except(shown.Select(SettingIn)));
+        string names = settings.Length == 0 ? "" : $", of {settings}";
+        return [.. shown, .. Wrap([$"Not shown: {Plural.Of(hidden.Count, "changed line")}{names}."])];
     }
+
+    // Returns "--flag" for "  + - --flag=value", and "key" for "  - key: value".
+    private static string SettingIn(string changedLine) => Setting().Match(changedLine).Groups["name"].Value;
 
     private static string[] Wrap(IEnumerable<string> texts)
         => [.. texts.SelectMany(text => text.Split('\n')).SelectMany(line => TerminalText.Wrap(line, Width))];
@@ -140,6 +150,9 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
             return $"{member} ({member.Address})";
         }
     }
+
+    [GeneratedRegex(@"^ *([-+] +)*(?<name>.*?)(=|: |$)")]
+    private static partial Regex Setting();
 
     [GeneratedRegex(@"\n(?=\S)")]
     private static partial Regex UnindentedLine();

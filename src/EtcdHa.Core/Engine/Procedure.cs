@@ -55,6 +55,8 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
 
     public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
 
+    public IReadOnlyList<Phase> Shown => [.. Phases.Where(phase => phase.IsShown)];
+
     public IReadOnlyList<Phase> AlwaysVerified => [.. Phases.Where(phase => phase.IsAlwaysVerified)];
 }
 

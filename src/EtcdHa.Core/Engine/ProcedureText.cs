@@ -3,13 +3,17 @@ using System.Globalization;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>Reports that a phase has ended.</summary>
-/// <param name="Number">The phase's position in the plan, starting at 1.</param>
-/// <param name="Count">The number of phases in the plan.</param>
-internal sealed record PhaseProgress(EtcdPhase Phase, int Number, int Count)
+/// <param name="Number">The phase's position in the preview, starting at 1; null if the preview did not list it.</param>
+/// <param name="Count">The number of phases in the preview.</param>
+internal sealed record PhaseProgress(EtcdPhase Phase, int? Number, int Count)
 {
     /// <summary>Returns a progress line such as <c>[5/9] swap-data: Completed (4.2 s)</c>.</summary>
     public override string ToString()
-        => string.Create(CultureInfo.InvariantCulture, $"[{Number}/{Count}] {Phase} ({Phase.Duration.TotalSeconds:0.0} s)");
+    {
+        string position = Number is null ? "" : string.Create(CultureInfo.InvariantCulture, $"[{Number}/{Count}] ");
+        string result = Phase.WasIdle ? $"{Phase.Id}: Unchanged" : $"{Phase}";
+        return string.Create(CultureInfo.InvariantCulture, $"{position}{result} ({Phase.Duration.TotalSeconds:0.0} s)");
+    }
 }
 
 /// <summary>Formats the message for a failed procedure. Lines end with LF.</summary>

@@ -36,7 +36,7 @@ internal record RunEvents
     /// <summary>Receives the description of a phase before it makes its changes.</summary>
     public Action<string> Changing { get; init; } = _ => { };
 
-    /// <summary>Does not receive a phase that had nothing to do.</summary>
+    /// <summary>Does not receive a phase that had nothing to do, unless the preview has listed it.</summary>
     public Action<PhaseProgress> PhaseEnded { get; init; } = _ => { };
 
     public void Warn(Message text, FollowUp followUp)

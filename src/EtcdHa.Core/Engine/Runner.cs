@@ -242,10 +242,21 @@ internal sealed class Runner
     private async Task RunPhasesAsync(IReadOnlyList<Phase> phases, RunJournal? journal, CancellationToken cancellationToken)
     {
         _phases = Describe(phases);
+        int count = phases.Count(phase => phase.IsShown);
+        int number = 0;
         for (int i = 0; i < phases.Count && _stopping == 0; i++)
         {
             _current = phases[i];
             await RunPhaseAsync(phases[i], i, journal, cancellationToken);
+            if (phases[i].IsShown)
+            {
+                number++;
+                _context.Events.PhaseEnded(new(_phases[i], number, count));
+            }
+            else if (!_phases[i].WasIdle)
+            {
+                _context.Events.PhaseEnded(new(_phases[i], Number: null, count));
+            }
         }
     }
 
@@ -269,10 +280,6 @@ internal sealed class Runner
             IsPointOfNoReturn = phase.IsPointOfNoReturn && !phase.IsStillReversible(),
         };
         await TryAsync(_ => Task.Run(() => journal?.PhaseEnded(index + 1, isDone), CancellationToken.None), CancellationToken.None);
-        if (!_phases[index].WasIdle)
-        {
-            _context.Events.PhaseEnded(new(_phases[index], index + 1, _phases.Length));
-        }
 
         async Task ApplyAsync(CancellationToken token)
         {

@@ -52,8 +52,8 @@ public sealed record EtcdPlanStep : ICompactJson
     public string QuorumEffect { get; init; } = "";
 
     /// <summary>
-    /// A unified diff of a text file, or the full text of a new topology file; empty for other steps. Keys and certificates are never
-    /// shown.
+    /// A unified diff of a text file, or the full text of a new topology file; empty for most other steps. For a certificate, it has
+    /// only the SANs and the key algorithm that change. Keys are never shown.
     /// </summary>
     public string Diff { get; init; } = "";
 

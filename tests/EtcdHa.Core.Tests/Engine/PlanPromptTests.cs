@@ -46,6 +46,32 @@ public sealed class PlanPromptTests
     }
 
     [Fact]
+    public void A_prompt_that_has_no_room_for_a_diff_still_names_its_settings()
+    {
+        string details = "Plan: 2 to update\ninfra0: etcd.yaml\n  - - --flag=old\n  + - --flag=new\ninfra0: server.crt\n  + SAN IP fd00::1";
+
+        string[] lines = Prompt(details, [.. Enumerable.Range(1, 14).Select(number => $"Problem {number}.")]);
+
+        Wording.Mentions(string.Join(' ', lines), "Not shown", "--flag", "SAN IP fd00::1");
+    }
+
+    [Fact]
+    public void A_preview_hides_an_idle_phase_but_never_a_check_or_the_point_of_no_return()
+    {
+        Phase idle = new("idle", "Idle") { Pending = Change.OnCluster("change"), IsExpectedIdle = true };
+        Phase check = idle with { Id = "check", Verify = _ => Task.CompletedTask };
+        Phase[] phases = [idle, check, idle with { Id = "swap", IsPointOfNoReturn = true }];
+
+        PlanPrompt prompt = PlanPrompt.Of(new("Restore", phases), Context(), []);
+
+        Assert.All([prompt.Full, prompt.Brief], text =>
+        {
+            Wording.Mentions(text, " 1. check", " 2. swap", "POINT OF NO RETURN");
+            Assert.DoesNotContain("idle:", text, StringComparison.Ordinal);
+        });
+    }
+
+    [Fact]
     public void A_slow_disk_on_each_host_is_one_warning_with_the_worst_measurement()
     {
         EtcdTopology topology = Make.Topology();
@@ -68,15 +94,18 @@ public sealed class PlanPromptTests
 
     private static string[] Prompt(string? details, string[] warnings)
     {
-        var hosts = new ClusterHosts(null!, Target);
-        var context = new ClusterContext(Make.Topology(), "staging", hosts, new FakeHealth());
         var plan = new ProcedurePlan("Restart", [new("restart", "Restart the members") { Pending = Change.OnCluster("restart") }])
         {
             BriefDetails = details,
             DataLoss = "none.",
             Downtime = "none.",
         };
-        return PlanPrompt.Of(plan, context, [.. warnings]).Brief.TrimEnd().Split('\n');
+        return PlanPrompt.Of(plan, Context(), [.. warnings]).Brief.TrimEnd().Split('\n');
+    }
+
+    private static ClusterContext Context()
+    {
+        return new(Make.Topology(), "staging", new ClusterHosts(null!, Target), new FakeHealth());
 
         static ResolvedSshTarget Target(EtcdMember member)
             => new(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.Zero);

@@ -1,7 +1,9 @@
+using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -29,7 +31,14 @@ internal sealed class BackupTimerComponent : HostComponent
 
         // The backup script contains the topology, so the plan must use the CA key host that was chosen for a new cluster.
         MemberTarget target = facts.Target with { Topology = facts.Target.Topology with { CaKeyHost = staged!.CaKeyHost } };
-        return QueryOf(target) is { } changes ? facts.Answer.Of(changes) : [];
+        IReadOnlyList<StepChange> changes = QueryOf(target) is { } timer ? facts.Answer.Of(timer) : [];
+        if (facts.Etcd.IsRunning && changes.FirstOrDefault(change => change.Change != EtcdChange.Unchanged) is { } first)
+        {
+            string[] before = Settings(TopologyStore.FindStaged(target.StagingPath)?.BackupSchedule);
+            notes.Diffs[first.Path] = TextDiff.OfSettings(before, Settings(target.Topology.BackupSchedule));
+        }
+
+        return changes;
     }
 
     public override async Task<object?> ApplyAsync(
@@ -56,4 +65,27 @@ internal sealed class BackupTimerComponent : HostComponent
 
     private static HostQuery<IReadOnlyList<StepChange>>? QueryOf(MemberTarget target)
         => target.Topology.BackupSchedule is { } schedule ? BackupTimerInstaller.Query(target.Topology, target.Member, schedule) : null;
+
+    private static string[] Settings(EtcdBackupScheduleSettings? schedule)
+    {
+        if (schedule is null)
+        {
+            return [];
+        }
+
+        EtcdBackupCopySettings? copy = schedule.Copy;
+        (string Name, object? Value)[] all =
+        [
+            ("interval", GoDuration.Format(schedule.Interval)),
+            ("timeOfDay", schedule.TimeOfDay),
+            ("keepLast", schedule.KeepLast),
+            ("keepDaily", schedule.KeepDaily),
+            ("keepWeekly", schedule.KeepWeekly),
+            ("copy.command", copy?.Command),
+            ("copy.credentialsFile", copy?.CredentialsFile),
+            ("copy.timeout", copy is null ? null : GoDuration.Format(copy.Timeout)),
+            ("copy.encryptionCertificate", copy?.EncryptionCertificate is null ? null : "set"),
+        ];
+        return [.. all.Where(s => s.Value is not (null or 0)).Select(s => $"backupSchedule.{s.Name}: {s.Value}")];
+    }
 }

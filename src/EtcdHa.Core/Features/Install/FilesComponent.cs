@@ -1,3 +1,5 @@
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
@@ -51,7 +53,17 @@ internal sealed class FilesComponent : HostComponent
         RequireKeptKeys(facts, staged!);
         IReadOnlyList<StepChange> changes =
             MemberFilesCopier.Decide(facts.Target, Steps(facts.Target, staged!.Pki, staged.KubeadmConfig), facts.State, ReplacesCa);
-        return [.. changes.Where(change => IsCopied(facts.Target, change.Step))];
+        StepChange[] copied = [.. changes.Where(change => IsCopied(facts.Target, change.Step))];
+        foreach (string name in KubeadmCertificates.LeafNames)
+        {
+            string path = facts.Member.PathOf(facts.Target.Topology, name + ".crt");
+            if (Array.Find(copied, change => change.Path == path) is { Change: EtcdChange.Updated } update)
+            {
+                notes.Diffs[path] = CertificateDiff.Of(facts, name, update.Step);
+            }
+        }
+
+        return copied;
     }
 
     public override async Task<object?> ApplyAsync(

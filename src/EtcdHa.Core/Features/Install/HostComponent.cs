@@ -70,4 +70,7 @@ internal sealed class PlanNotes(EtcdPlanHost host)
 {
     public EtcdPlanHost Host { get; set; } = host;
     public List<string> Warnings { get; } = [];
+
+    /// <summary>The settings that change in files whose text cannot be shown, as the lines of a diff, by path.</summary>
+    public Dictionary<string, string> Diffs { get; } = [];
 }

@@ -152,7 +152,7 @@ internal sealed class InstallPlanner(ClusterContext context)
         ];
         warnings.AddRange(notes.Warnings);
         bool mayRun = facts.Etcd.MayRun && !facts.Etcd.HasNeverStarted(facts.Target.Topology);
-        return new MemberChanges(notes.Host, facts.State, facts.Texts, changes, mayRun);
+        return new MemberChanges(notes.Host, facts.State, facts.Texts, changes, mayRun) { Diffs = notes.Diffs };
     }
 
     private async Task<ClusterView?> ViewAsync(EtcdTopology topology, List<string> warnings, CancellationToken cancellationToken)

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
@@ -38,7 +37,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             },
             TopologyRecorded = topology => Topology = topology,
         };
-        return new($"Install {plan.Topology}",
+        return new(PlanText.IsFirst(plan) ? $"Install {plan.Topology}" : $"Apply the topology to the existing cluster {plan.Topology}",
         [
             .. installer.Phases,
             new Phase("disable-bootstrap", "Keep the members from starting an empty cluster if they ever lose their data")
@@ -62,9 +61,9 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             Preflight = ChecksHosts && !plan.IsEmpty
                 ? InstallPreflight.Of(Context.With(plan.Topology), state.Request, anyData: false, state.Facts)
                 : null,
-            Details = PlanText.Of(plan),
+            Details = PlanText.Preview(plan),
             BriefDetails = PlanText.Brief(plan),
-            Warnings = [.. EtcdAdvisories.Of(plan.Topology)],
+            Warnings = [.. PlanText.Advisories(plan)],
             DataLoss = PlanText.DataLoss(plan),
             Downtime = PlanText.Downtime(plan),
             Lock = token => ClusterLock.AcquireAsync(Context.Hosts, request.Members, token),

@@ -29,6 +29,9 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
     /// <summary>The one component to install, with a result for each member. Null to install and verify all components.</summary>
     public HostComponent? Only { get; init; }
 
+    /// <summary>The work that is not expected, although <see cref="Planned"/> is null. The preview leaves its phases out.</summary>
+    public InstallWork Idle { get; init; }
+
     public InstallCheck Check { get; init; } = new();
 
     /// <summary>Refuses the plan that the first phase has made, by throwing.</summary>
@@ -61,6 +64,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
         {
             Pending = RollingChanges(),
             Apply = RollAsync,
+            IsExpectedIdle = Idle.HasFlag(InstallWork.Restarts),
         },
         new Phase("check-health", "Verify the members' files, and wait until etcd is healthy")
         {
@@ -112,6 +116,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
 
                 TopologyRecorded(Plan.Topology);
             },
+            IsExpectedIdle = isCertificate && Idle.HasFlag(InstallWork.Certificates),
         }.When(isNeeded);
     }
 
@@ -124,6 +129,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
             RequireRemaining();
         },
         ContinuesWithoutFailedHosts = true,
+        IsExpectedIdle = Idle.HasFlag(InstallWork.Starts),
     };
 
     // A single component is also installed on hosts that need no change, because every member gets a result.
@@ -138,6 +144,12 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
 
     private EtcdPhaseChange[] RollingChanges()
     {
+        if (_planned is null && Idle.HasFlag(InstallWork.Starts))
+        {
+            // The preview does not have the phases that would list these files.
+            return [.. Components.SelectMany(ChangesOf), .. Change.On(request().Members, "restart etcd if its manifest changes")];
+        }
+
         if (_planned is null)
         {
             bool mayRestart = Components.Any(component => component.MayDisrupt);

@@ -11,6 +11,9 @@ internal sealed record MemberChanges(
     IReadOnlyList<(EtcdComponent Component, StepChange Change)> Changes,
     bool MayRun)
 {
+    /// <inheritdoc cref="PlanNotes.Diffs"/>
+    public IReadOnlyDictionary<string, string> Diffs { get; init; } = new Dictionary<string, string>();
+
     /// <summary>The kubelet restarts etcd when the manifest's content changes, but not when only its owner or mode changes.</summary>
     public bool RestartsEtcd(StepChange change) => MayRun && change.Step.Effect == StepEffect.RestartsEtcd && change.ChangesContent;
 

@@ -44,7 +44,7 @@ internal sealed class PlanBuilder(
                 Mode = change.Mode,
                 Unit = isUnit ? "active (running)" : null,
             },
-            Diff = Diff(change, host.Texts),
+            Diff = host.Diffs.GetValueOrDefault(change.Path) ?? Diff(change, host.Texts),
             RestartsUnit = isUnit ? change.Path : null,
             RestartsEtcd = host.RestartsEtcd(change),
             IsDisruptive = host.IsDisruptive(change),

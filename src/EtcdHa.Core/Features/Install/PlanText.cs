@@ -19,45 +19,41 @@ internal static class PlanText
     {
         var text = new StringBuilder();
         Cluster(text, plan);
+        return Changes(text, plan, plan.Warnings);
+    }
 
-        // The files in the staging folder only repeat the topology and the changes on the hosts.
-        Block(text, "workstation", plan.Steps.Where(s => s.HostName is null).Select(s => s with { Diff = "" }));
-        IEnumerable<IGrouping<string, EtcdPlanStep>> byHosts =
-            from step in plan.Steps
-            where step.HostName is not null
-            group step by (Line(step), step.QuorumEffect, string.Join('\n', TextDiff.ChangedLines(step.Diff))) into equal
-            group equal.First() by string.Join(", ", plan.Hosts.Select(host => host.Member).Intersect(equal.Select(s => s.Member)));
-        foreach (IGrouping<string, EtcdPlanStep> steps in byHosts)
+    /// <summary>Returns the text for -WhatIf, which has already shown the warnings, and names the hosts itself.</summary>
+    public static string Preview(EtcdPlan plan)
+    {
+        var text = new StringBuilder();
+        if (IsFirst(plan))
         {
-            Block(text, steps.Key, steps);
+            Cluster(text, plan);
         }
 
-        foreach (string warning in plan.Warnings)
-        {
-            text.Append("warning: ").Append(warning).Append("\n\n");
-        }
-
-        foreach (string advisory in EtcdAdvisories.Of(plan.Topology))
-        {
-            text.Append("advisory: ").Append(advisory).Append("\n\n");
-        }
-
-        return text.Append(plan.Summary).ToString();
+        return Changes(text, plan, warnings: []);
     }
 
     /// <summary>Returns the summary, and the lines that change in the files on the hosts. Hosts with the same lines appear once.</summary>
     public static string Brief(EtcdPlan plan)
     {
-        IEnumerable<string> diffs =
+        var changes =
             from step in plan.Steps
-            where step.HostName is not null && step.Component != EtcdComponent.Files
-            let lines = TextDiff.ChangedLines(step.Diff)
+            where step.HostName is not null
+            let lines = TextDiff.ChangedLines(ShownDiff(step))
                 .Select(line => $"  {line[0]} {TerminalText.Cut(line[1..].Trim(), TerminalText.MaxSentence)}")
             where lines.Any()
             group step.Member by (step.Target, Lines: string.Join('\n', lines)) into same
-            select $"{string.Join(", ", same)}: {same.Key.Target}\n{same.Key.Lines}";
+            group same.Key.Target by (Members: string.Join(", ", same), same.Key.Lines);
+        IEnumerable<string> diffs = changes.Select(files => $"{files.Key.Members}: {string.Join(", ", files)}\n{files.Key.Lines}");
         return string.Join('\n', diffs.Prepend(plan.Summary));
     }
+
+    /// <summary>Checks whether the plan creates a new cluster.</summary>
+    public static bool IsFirst(EtcdPlan plan) => plan.Topology.ClusterId is null && !plan.Hosts.Any(host => host.IsEtcdRunning);
+
+    /// <summary>Empty for an existing cluster, whose status has the advisories. Before that, another version costs no upgrade.</summary>
+    public static IEnumerable<string> Advisories(EtcdPlan plan) => IsFirst(plan) ? EtcdAdvisories.Of(plan.Topology) : [];
 
     public static string DataLoss(EtcdPlan plan)
     {
@@ -93,6 +89,46 @@ internal static class PlanText
         string what = step.Component == EtcdComponent.StagingFolder ? $"{step.Action}: {step.Target}" : step.Target;
         return TerminalText.Line($"{sign} {what}{after}: {step.Reason}", TerminalText.MaxSentence);
     }
+
+    private static string Changes(StringBuilder text, EtcdPlan plan, IEnumerable<string> warnings)
+    {
+        Block(text, "workstation", Staged(plan));
+        IEnumerable<IGrouping<string, EtcdPlanStep>> byHosts =
+            from step in plan.Steps
+            where step.HostName is not null
+            let shown = step with { Diff = ShownDiff(step) }
+            group shown by (Line(step), step.QuorumEffect, string.Join('\n', TextDiff.ChangedLines(shown.Diff))) into equal
+            group equal.First() by string.Join(", ", plan.Hosts.Select(host => host.Member).Intersect(equal.Select(s => s.Member)));
+        foreach (IGrouping<string, EtcdPlanStep> steps in byHosts)
+        {
+            Block(text, steps.Key, steps);
+        }
+
+        foreach (string warning in warnings)
+        {
+            text.Append("warning: ").Append(warning).Append("\n\n");
+        }
+
+        foreach (string advisory in Advisories(plan))
+        {
+            text.Append("advisory: ").Append(advisory).Append("\n\n");
+        }
+
+        return text.Append(plan.Summary).ToString();
+    }
+
+    // The files in the staging folder only repeat the topology and the changes on the hosts, so all members share one line for each action.
+    private static IEnumerable<EtcdPlanStep> Staged(EtcdPlan plan) =>
+        from step in plan.Steps
+        where step.HostName is null
+        group step by (step.Action, step.Change, step.Reason) into same
+        let first = same.First()
+        select first with { Target = first.Member is null ? first.Target : string.Join(", ", same.Select(s => s.Member)), Diff = "" };
+
+    // The nested settings of kubeadmcfg.yaml reappear in the manifest and in the certificates.
+    private static string ShownDiff(EtcdPlanStep step) => step.Target.EndsWith("/kubeadmcfg.yaml", StringComparison.Ordinal)
+        ? string.Join('\n', TextDiff.ChangedLines(step.Diff).Where(line => line.Length > 1 && char.IsAsciiLetter(line[1])))
+        : step.Diff;
 
     private static void Cluster(StringBuilder text, EtcdPlan plan)
     {

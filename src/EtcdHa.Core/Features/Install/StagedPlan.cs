@@ -176,7 +176,7 @@ internal sealed record StagedPlan(
             select KeyValuePair.Create(name, document));
         string reason = $"{string.Join(", ", old.Keys)}, because the topology has other SANs or another key algorithm";
         return old.Count == 0 ? null
-            : new($"Reissue certificates of {member.Name}", member, folder.CertificatesFolder(member), EtcdChange.Updated, reason)
+            : new("Reissue certificates", member, folder.CertificatesFolder(member), EtcdChange.Updated, reason)
             {
                 IsCertificate = true,
                 ApplyAsync = (time, token)
@@ -190,7 +190,7 @@ internal sealed record StagedPlan(
         bool isNew = KubeadmCertificates.LeafNames.All(n => names.Contains(n));
         return names.Count == 0 ? null
             : new WorkstationStep(
-                $"Create certificates of {member.Name}", member, folder.CertificatesFolder(member),
+                "Create certificates", member, folder.CertificatesFolder(member),
                 isNew ? EtcdChange.Created : EtcdChange.Updated,
                 isNew ? "absent" : "absent: " + string.Join(", ", names))
             {

@@ -43,7 +43,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember adde
             },
             CertificateReissue.For(Context.With(joining.Topology), [member]).When(state.HasOldCertificates),
             joining.ClearHost("clear-host", isLeaving: false).When(state.HasEarlierMember),
-            .. Join(joining, state.IsListed),
+            .. Join(joining, state.IsListed, state.HasOldCertificates ? InstallWork.Certificates : InstallWork.None),
             .. Finish(joining, joining.Topology, EtcdMembershipStatus.Joined, bootstrapWarning),
         ])
         {

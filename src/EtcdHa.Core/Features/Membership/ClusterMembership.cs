@@ -156,9 +156,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     /// <summary>Returns the phases that install the member on its host, and wait until it is healthy.</summary>
     /// <param name="catchUp">How long a joining member may take to receive the cluster's data.</param>
-    public Phase[] Install(TimeSpan? catchUp)
+    public Phase[] Install(TimeSpan? catchUp, InstallWork idle = InstallWork.None)
     {
-        var installer = new Installer(context, () => _request) { Check = new() { CatchUpTimeout = catchUp } };
+        var installer = new Installer(context, () => _request) { Check = new() { CatchUpTimeout = catchUp }, Idle = idle };
         return Phase.Provisional(() => installer.Phases);
     }
 

@@ -5,6 +5,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 
@@ -70,14 +71,15 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     /// while it receives the data.
     /// </summary>
     /// <param name="isListed">Whether an interrupted run has already added the member to etcd's member list.</param>
-    protected Phase[] Join(ClusterMembership joining, bool isListed) =>
+    /// <param name="idle">The work that earlier phases have done.</param>
+    protected Phase[] Join(ClusterMembership joining, bool isListed, InstallWork idle = InstallWork.None) =>
     [
         new("add-learner", $"Add {joining.Member} as a learner")
         {
             Pending = isListed ? [] : Change.OnCluster($"add a learner at {joining.Member.PeerUrl(joining.Topology)}"),
             Apply = joining.AddLearnerAsync,
         },
-        .. joining.Install(CatchUpTimeout).Select(phase => phase with
+        .. joining.Install(CatchUpTimeout, isListed ? idle : idle | InstallWork.Restarts).Select(phase => phase with
         {
             Preconditions = [joining.RequireSafeJoinAsync],
             OnFailure = joining.RemoveUnstartedLearnerAsync,

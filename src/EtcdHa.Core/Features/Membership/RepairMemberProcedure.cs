@@ -74,7 +74,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
                 Preconditions = state.IsStarted ? [] : [joining.RequireSafeJoinAsync, joining.RequireSameCaAsync, .. certificate],
             },
             .. state.IsStarted ? [] : replace,
-            .. Join(joining, state.IsStarted),
+            .. Join(joining, state.IsStarted, state.IsStarted ? InstallWork.None : InstallWork.Certificates),
             .. Finish(joining, joining.Topology, EtcdMembershipStatus.Replaced, NewUrlWarning(state), OldCaKeyWarning(state)),
         ])
         {

@@ -162,6 +162,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         EtcdPlan? known = hop == upgrade.Hops[0] ? state.FirstPlan : null;
         EtcdMember[] restarted =
             [.. state.MembersOf(hop).Where(m => known?.Steps.Any(s => s.Member?.Name == m.Name && s.RestartsEtcd) != false)];
+        bool changesOthers = known?.Steps.Any(s => s.HostName is not null && restarted.All(m => m.Name != s.Member!.Name)) == true;
+        InstallWork idle = InstallWork.Certificates | (changesOthers ? InstallWork.None : InstallWork.Starts);
 
         // A resumed upgrade, and a rollback, start with members on different versions.
         bool startsUpgrade = hop == upgrade.Hops[0] && ClusterUpgrade.RunsOneVersion(state.View);
@@ -174,17 +176,18 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
                 Pending = Change.OnCluster($"enable the downgrade to {version.ToString(2)}"),
                 Apply = token => SetDowngradeAsync(version, token),
             }.When(upgrade.DowngradesDataBefore(hop)),
-            .. InstallPhases(state, hop).Where(phase => phase.IsNeeded).Select(phase => phase with { Id = $"{phase.Id}/{name}" }),
+            .. InstallPhases(state, hop, idle).Where(phase => phase.IsNeeded).Select(phase => phase with { Id = $"{phase.Id}/{name}" }),
         ];
     }
 
-    private Phase[] InstallPhases(UpgradeState state, EtcdTopology hop)
+    private Phase[] InstallPhases(UpgradeState state, EtcdTopology hop, InstallWork idle)
     {
         bool isRefused = false;
         OperationSettings settings = Context.Settings with { ChecksV2Store = state.Upgrade.ChecksV2Store };
         var installer = new Installer(Context with { Topology = hop, Settings = settings }, () => Install(state, hop))
         {
             RequirePlan = RequireAsync,
+            Idle = idle,
             Check = new() { ReportsHealth = hop == state.Upgrade.Hops[^1] || state.IsHeldAt(hop) },
         };
         return

@@ -29,6 +29,7 @@ public abstract class MemberCommand : AsyncCmdlet
     private RunIdentity? _run;
     private MemberResults? _held;
     private bool _namesMembers;
+    private bool _endsPreview;
 
     /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
@@ -138,6 +139,8 @@ public abstract class MemberCommand : AsyncCmdlet
     protected override void BeginProcessing()
     {
         _namesMembers = MyInvocation.BoundParameters.ContainsKey(nameof(Member));
+        bool isPreview = MyInvocation.MyCommand.Parameters.ContainsKey("WhatIf") && this.IsWhatIf();
+        _endsPreview = IsGuideStep && isPreview && MyInvocation.PipelinePosition < MyInvocation.PipelineLength;
 
         // Results that are given as an argument select their members, as piped results do.
         if (TopologyTransformationAttribute.ResultsOf(Topology) is { } results && MyInvocation.MyCommand.Parameters.ContainsKey("Member"))
@@ -234,6 +237,14 @@ public abstract class MemberCommand : AsyncCmdlet
         {
             Verdict?.MarkIncomplete();
             pipeline.WriteError(ErrorRecords.From(new EtcdClusterException(EtcdError.ClusterFailedHostTest, cluster, members), null));
+        }
+
+        if (_endsPreview && _known.Count > 0)
+        {
+            pipeline.WriteWarning(
+                $"A preview of {ThisRun.Command} returns no results, so later commands in the pipeline show nothing. "
+                + "To preview the whole installation, run:"
+                + CommandText.WithStaging(_known[0].Resolved, _known[0].Staging, "Install-EtcdCluster", "-WhatIf"));
         }
 
         if (_work.Count == 0)

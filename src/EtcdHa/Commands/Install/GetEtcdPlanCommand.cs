@@ -9,7 +9,7 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet changes nothing. It inspects all hosts in parallel, with one SSH connection and one round trip per host. It compares
 /// each host with the state that the following cmdlets would produce: New-EtcdKubeadmConfig, New-EtcdCertificateSet,
 /// Install-EtcdKubeletService, Copy-EtcdMemberFiles and Install-EtcdStaticPod. The cmdlet returns a plan that has one step for each
-/// necessary change. The plan also warns about known advisories for the etcd version.</para>
+/// necessary change. For a new cluster, the plan also lists known advisories for the etcd version.</para>
 /// <para>Each step shows the host, the path or systemd unit to change, and the reason for the change. For a file, the step shows the hash,
 /// owner and mode before and after the change. For a text file that will be replaced, the step also shows a diff. A step also shows whether
 /// it restarts a systemd unit or a running etcd, and how it affects the quorum.</para>
@@ -51,7 +51,8 @@ public sealed class GetEtcdPlanCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        var planner = new InstallPlanner(cluster.Context);
+        // The plan's view shows its warnings.
+        var planner = new InstallPlanner(cluster.Context.With(cluster.Events with { Warning = _ => { } }));
         PlanningResult planned = await planner.PlanAsync(cluster.Request(new() { StaleData = StaleData }), cancellationToken);
         if (planned.CompletePlan is not { } plan)
         {

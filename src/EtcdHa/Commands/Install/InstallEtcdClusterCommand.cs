@@ -6,11 +6,11 @@ using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Installs a cluster, or makes an existing cluster match its topology.</summary>
+/// <summary>Installs a cluster, or applies a changed topology to an existing cluster.</summary>
 /// <remarks>
 /// <para>The cmdlet runs the host checks of Test-EtcdHost, summarizes its plan, and prompts for confirmation, unless you specify
 /// -Confirm:$false. It then makes the planned changes, verifies every installed file and waits until etcd is healthy. With -WhatIf, the
-/// cmdlet shows the same details as Get-EtcdPlan, and changes nothing.</para>
+/// cmdlet shows every change to a file, as Get-EtcdPlan does, and changes nothing.</para>
 /// <para>If the cluster already matches the topology, the cmdlet only verifies the installed files and the cluster's health.</para>
 /// <para>If the installation fails on one host, it continues on the other hosts, but no running member is restarted. Run the cmdlet again
 /// to resume the installation. If a member does not become healthy, the error includes the last lines of that member's etcd log.</para>
@@ -73,7 +73,7 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    private protected override string Activity => "Installing the cluster";
+    private protected override string Activity => "Applying the topology";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Install, members);
 

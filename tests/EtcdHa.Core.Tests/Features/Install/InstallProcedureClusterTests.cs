@@ -227,6 +227,23 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
+    public async Task The_preview_and_the_prompt_name_a_new_SAN_and_a_changed_flag_once_and_have_no_advisory()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        cluster.Topology = cluster.Topology with { ServerCertSans = ["etcd.example.com"] };
+
+        await cluster.RunAsync(await ChangedAsync(cluster));
+
+        Assert.All([cluster.Prompts[^1].Brief, cluster.Prompts[^1].Full], text =>
+        {
+            Assert.Single(text.Split('\n'), line => line.Contains("etcd.example.com", StringComparison.Ordinal));
+            Assert.Single(text.Split('\n'), line => line.Contains("quota-backend-bytes", StringComparison.Ordinal));
+            Assert.DoesNotContain("GHSA", text, StringComparison.Ordinal);
+            Assert.StartsWith("Apply the topology", text, StringComparison.Ordinal);
+        });
+    }
+
+    [Fact]
     public async Task A_new_cluster_with_an_unhealthy_member_is_not_reported_as_installed()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(3);

@@ -14,7 +14,7 @@ namespace EtcdHa.Core.Tests.Features.Install;
 public sealed class InstallerTests
 {
     private readonly List<string> _warnings = [];
-    private readonly List<string> _printed = [];
+    private readonly List<PhaseProgress> _printed = [];
 
     [Fact]
     public async Task The_first_build_records_the_cluster_ID_and_keeps_the_state_new_until_bootstrap_is_disabled()
@@ -120,13 +120,14 @@ public sealed class InstallerTests
     }
 
     [Fact]
-    public async Task An_enclosing_procedure_prints_only_the_phases_that_had_something_to_do()
+    public async Task An_enclosing_procedure_prints_only_the_phases_that_had_something_to_do_and_numbers_them_without_gaps()
     {
         await using TestCluster cluster = await CreateAsync(1);
 
         EtcdOperation run = await InstallAsync(cluster, new FakeHealth());
 
-        Assert.Equal(["update-members"], run.Phases.Select(phase => phase.Id).Except(_printed));
+        Assert.Equal(["update-members"], run.Phases.Select(phase => phase.Id).Except(_printed.Select(ended => ended.Phase.Id)));
+        Assert.Equal(Enumerable.Range(1, _printed.Count).Select(n => ((int?)n, _printed.Count)), _printed.Select(p => (p.Number, p.Count)));
     }
 
     [Fact]
@@ -154,7 +155,7 @@ public sealed class InstallerTests
         ClusterContext context = cluster.Context(hosts, health) with
         {
             Settings = new() { HealthTimeout = TimeSpan.FromMilliseconds(1) },
-            Events = new() { Warning = _warnings.Add, PhaseEnded = ended => _printed.Add(ended.Phase.Id) },
+            Events = new() { Warning = _warnings.Add, PhaseEnded = ended => _printed.Add(ended) },
         };
         return await context.RunAsync(run => new EnclosingProcedure(run, cluster.Request(), before ?? (_ => Task.CompletedTask)));
     }
@@ -162,7 +163,11 @@ public sealed class InstallerTests
     // Has the installation's phases between two of its own, as a restore does.
     private sealed class EnclosingProcedure(ClusterContext context, PlanRequest request, PhaseAction before) : Procedure(context)
     {
-        private Installer Installer => field ??= new(Context, () => request) { TopologyRecorded = topology => Topology = topology };
+        private Installer Installer => field ??= new(Context, () => request)
+        {
+            Idle = InstallWork.Restarts,
+            TopologyRecorded = topology => Topology = topology,
+        };
 
         public override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken) => Task.FromResult(new ProcedurePlan("Install",
         [

@@ -49,6 +49,17 @@ public sealed class WhatIfTests : CommandTest
         { "Install-EtcdStaticPod -Generator Kubeadm -SkipFileCheck", "manifest" },
     };
 
+    [Fact]
+    public void A_pipeline_whose_preview_ends_at_its_first_step_names_the_command_for_the_whole_preview()
+    {
+        Run($"{Unreachable} $WhatIfPreference = $true");
+
+        Assert.Empty(Run("$topology | Install-EtcdKubeletService").Warnings);
+        Assert.Matches(
+            "Install-EtcdCluster .*-WhatIf",
+            Assert.Single(Run("$topology | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet").Warnings));
+    }
+
     [Theory]
     [MemberData(nameof(LocalSteps))]
     public void WhatIf_on_a_local_step_describes_the_change_and_writes_nothing(string step, string target, string effect)

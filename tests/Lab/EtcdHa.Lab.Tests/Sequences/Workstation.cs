@@ -159,7 +159,7 @@ internal sealed partial class Workstation : IDisposable
             .Where(file => Path.GetExtension(file) is ".yaml" or ".crt" or ".key").Order(StringComparer.Ordinal).Select(File.ReadAllText));
 
     // "[3/9] swap-data: Verify again …", but not the line that reports the result of the phase.
-    [GeneratedRegex(@"^\[(?<number>\d+)/(?<count>\d+)\] \S+: (?!Completed|Failed)", RegexOptions.None, 1000)]
+    [GeneratedRegex(@"^\[(?<number>\d+)/(?<count>\d+)\] \S+: (?!Completed|Unchanged|Failed)", RegexOptions.None, 1000)]
     private static partial Regex PhaseStart();
 
     private CommandResult RunAndKill(string script, KillPoint kill)
