@@ -26,6 +26,9 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     /// <summary>Whether the snapshot came from a folder or from the pipeline, so that the operator has not named its file.</summary>
     public bool IsSnapshotUnnamed { get; init; }
 
+    /// <summary>Whether the operator has passed one backup through the pipeline or as an object, rather than a folder or a path.</summary>
+    public bool IsSnapshotPiped { get; init; }
+
     /// <summary>Returns the operator's command with another snapshot; null if the request is not from a cmdlet.</summary>
     public Func<string, CommandLine>? CommandWith { get; init; }
 

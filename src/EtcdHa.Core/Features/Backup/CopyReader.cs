@@ -53,7 +53,8 @@ internal static class CopyReader
     public static async Task<ClusterFacts> WithDatabasesAsync(
         ClusterFacts facts, ClusterHosts hosts, Func<OtherDatabase, bool> isWanted, CancellationToken cancellationToken)
     {
-        return facts with { Hosts = await Task.WhenAll(facts.Hosts.Select(ReadAsync)) };
+        ClusterFacts withContent = facts with { Hosts = await Task.WhenAll(facts.Hosts.Select(ReadAsync)) };
+        return await ForeignDatabases.IdentifyAsync(withContent, hosts, cancellationToken);
 
         async Task<HostFacts> ReadAsync(HostFacts host)
         {

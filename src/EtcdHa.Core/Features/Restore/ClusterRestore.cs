@@ -228,7 +228,13 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     /// <param name="restored">Returns the topology of the restored cluster, which gets its backup schedule in an earlier phase.</param>
     public Installer Installer(RestoreState state, Func<EtcdTopology> restored)
-        => new(context, () => Install(state, restored(), state.Members)) { Check = new() { AcceptsAlarms = true } };
+        => new(context, () => Install(state, restored(), state.Members))
+        {
+            Check = new() { AcceptsAlarms = true },
+
+            // Earlier phases issue the certificates, and stop the pending members.
+            Idle = InstallWork.Certificates | (state.Pending.Length == state.Members.Length ? InstallWork.Restarts : InstallWork.None),
+        };
 
     /// <summary>Clears the alarms from the snapshot. They belong to old members, and NOSPACE would block all writes.</summary>
     /// <returns>False if there were none.</returns>

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 
@@ -59,9 +60,12 @@ internal sealed class NewerCopies(ClusterFacts facts, RestoreRequest request)
     /// <summary>Returns the error for a source that the operator has not named, if another copy may be the better choice.</summary>
     public EtcdClusterException? Refusal()
     {
+        // An operator who pipes one backup to a rollback wants older data, but may not know that the cluster went on in another timeline.
+        bool wantsOlderData = request is { RollsBack: true, IsSnapshotPiped: true };
         DataCopy[] rivals =
         [
-            .. Others.Where(copy => copy is { IsReadable: true, Problem: null } && (IsNewer(copy) || MayBeOfLaterRecovery(copy)))
+            .. Others.Where(copy => copy is { IsReadable: true, Problem: null })
+                .Where(copy => MayBeOfLaterRecovery(copy) || (IsNewer(copy) && !wantsOlderData))
                 .DistinctBy(copy => copy.Known!.Timeline!.Name),
         ];
         if (!request.IsSnapshotUnnamed || Source is null || rivals.Length == 0)
@@ -69,7 +73,8 @@ internal sealed class NewerCopies(ClusterFacts facts, RestoreRequest request)
             return null;
         }
 
-        return new(EtcdError.RestoreSourceNotNewest, facts.Topology, Message.Join(rivals.Append(Source).Select(Choice)))
+        CommandLine confirmation = request.CommandWith?.Invoke(Source.Path) ?? new($"-BackupPath {CommandText.Quote(Source.Path)}");
+        return new(EtcdError.RestoreSourceNotNewest, facts.Topology, Message.Join(rivals.Select(Choice)), Source, confirmation)
         {
             Subject = facts.Topology,
         };
@@ -90,9 +95,9 @@ internal sealed class NewerCopies(ClusterFacts facts, RestoreRequest request)
     // A file gets the operator's own command, because that may have new addresses and other switches.
     private Message Choice(DataCopy copy)
     {
-        if (copy is { Host: null, Snapshot.Backup: { } backup } && request.CommandWith is { } commandWith)
+        if (copy is { Host: null, Snapshot.Backup: { IsEncrypted: false } backup } && request.CommandWith is { } commandWith)
         {
-            string origin = copy.Relation == Relation.Elsewhere ? "After a restore that may have been a real recovery" : "This timeline";
+            string origin = copy.Relation == Relation.Elsewhere ? "After a restore that may have been a real recovery" : "A newer backup";
             return ($"{origin}: {BackupFindings.Describe(backup)}." + commandWith(copy.Path)).AsItem();
         }
 

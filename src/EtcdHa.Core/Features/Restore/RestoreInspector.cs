@@ -127,13 +127,11 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         RestoreState state, RestoreOrigin origin, bool isResumed, CancellationToken cancellationToken)
     {
         state = await WithManifestsAsync(WithSizes(state), cancellationToken);
+        EtcdClusterException? sourceRefusal = null;
         if (!request.IsCopy && !isResumed && context.Guard is { } guard)
         {
             _copies ??= await NewerCopies.ReadAsync(context, guard.Facts, request, state, cancellationToken);
-            if (_copies.Refusal() is { } refusal)
-            {
-                throw refusal;
-            }
+            sourceRefusal = _copies.Refusal();
         }
 
         _newestKnown ??= Math.Max(origin.HighestRevision, state.NewestRevisionOf(state.Pending));
@@ -148,6 +146,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
             UndoSnapshot = context.Staging.Snapshots.List()
                 .FirstOrDefault(path => state.Members.Any(m => state.RecordOf(m)?.UndoSnapshot == Path.GetFileName(path))),
             OtherCopies = [.. _copies?.Notes() ?? []],
+            SourceRefusal = sourceRefusal,
             SourceRevision = sourceRevision,
             WithoutCertificates = state switch
             {

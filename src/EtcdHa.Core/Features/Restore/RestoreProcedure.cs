@@ -135,7 +135,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             },
             new("update-topology", "Record the restored cluster's members, initial-cluster-token and ID in the topology")
             {
-                Preconditions = [token => Restore.RequireInstallableAsync(state, token)],
+                // The choice of the source comes last, because the commands in its refusal work only if the other checks pass.
+                Preconditions = [token => Restore.RequireInstallableAsync(state, token), _ => RequireChosenSource(state)],
                 Pending =
                 [
                     .. Change.OnWorkstation("update the topology"),
@@ -153,6 +154,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.OnCluster("disarm the alarms, if there are any"),
                 Apply = async token => hadAlarms = await Restore.DisarmAsync(restored, token),
                 WasIdle = () => !hadAlarms,
+                IsExpectedIdle = state.Source is { Survivor: null, Content.Alarms.Count: 0 },
             },
             new("verify-cluster", "Verify that the member list is correct, and that all members have the same data and accept writes")
             {
@@ -219,6 +221,9 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         await Hold.InspectAsync(_controlPlane, ApiServers, cancellationToken);
         return state;
     }
+
+    private static Task RequireChosenSource(RestoreState state)
+        => state.SourceRefusal is { } refusal ? Task.FromException(refusal) : Task.CompletedTask;
 
     private string Summary(RestoreState state)
     {

@@ -54,6 +54,9 @@ internal sealed record RestoreState(
     /// <summary>The plan's lines about the copies that may be newer than the source.</summary>
     public IReadOnlyList<string> OtherCopies { get; init; } = [];
 
+    /// <inheritdoc cref="NewerCopies.Refusal" path="/summary"/>
+    public EtcdClusterException? SourceRefusal { get; init; }
+
     /// <summary>Zero if it is unknown.</summary>
     public long SourceRevision { get; init; }
 

@@ -23,6 +23,8 @@ public abstract class RestoreCommand : ProcedureCommand
     /// <summary>
     /// A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the
     /// cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.
+    /// If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one
+    /// piped backup although the cluster has had newer data.
     /// </summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = BackupSet), BackupPath, ValidateNotNullOrEmpty]
     [Alias("PSPath")]
@@ -108,11 +110,14 @@ public abstract class RestoreCommand : ProcedureCommand
             throw new EtcdTopologyException(EtcdError.RestoreSourceAmbiguous, _request.SnapshotPath, file);
         }
 
+        bool isFromFolder = file != path;
+        bool isPiped = file is not null && !isFromFolder && (_isBackupPiped || BackupPathAttribute.WasObject(BackupPath));
         RestoreRequest request = Complete(new([])
         {
             ClusterName = name,
             SnapshotPath = file,
-            IsSnapshotUnnamed = file is not null && (file != path || _isBackupPiped || BackupPathAttribute.WasObject(BackupPath)),
+            IsSnapshotUnnamed = isFromFolder || isPiped,
+            IsSnapshotPiped = isPiped,
             CommandWith = CommandWith,
             SkipsHashCheck = SkipHashCheck,
             SourceCluster = SourceCluster,

@@ -1,7 +1,9 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Host.DataDirectory;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
@@ -86,6 +88,59 @@ public sealed class DataCopyTests
         Assert.Equal(stops, new NewerCopies(facts, request).Refusal() is not null);
         Assert.Null(named.Refusal());
         Assert.Equal(stops, named.Notes().Any());
+    }
+
+    [Theory]
+    [InlineData("copies: a scheduled backup is newer than the folder", true, true, false)]
+    [InlineData("copies: a scheduled backup is newer than the folder", true, false, true)]
+    [InlineData("copies: a scheduled backup is newer than the folder", false, true, true)]
+    [InlineData("copies: a second disaster, with files from before the first", true, true, true)]
+    public void Only_a_rollback_accepts_a_piped_backup_despite_a_newer_copy_and_only_within_its_history(
+        string name, bool rollsBack, bool isPiped, bool stops)
+    {
+        var copies = new NewerCopies(Casebook.Cases[name](), FromFolder with { RollsBack = rollsBack, IsSnapshotPiped = isPiped });
+
+        Assert.Equal(stops, copies.Refusal() is not null);
+        Assert.NotEmpty(copies.Notes());
+    }
+
+    [Fact]
+    public void The_refusal_of_a_piped_backup_ends_with_the_command_that_confirms_it()
+    {
+        RestoreRequest request = FromFolder with { IsSnapshotPiped = true, CommandWith = path => new($"Restore -BackupPath {path}") };
+
+        var refusal = new NewerCopies(Casebook.Cases["copies: a scheduled backup is newer than the folder"](), request).Refusal()!;
+
+        Assert.Matches(@"Pass the file's path to confirm.*\s+Restore -BackupPath /prod/backup.db$", refusal.RecommendedAction);
+    }
+
+    [Theory]
+    [InlineData(ModelFacts.OtherUid, false)]
+    [InlineData(ModelFacts.Uid, true)]
+    [InlineData(null, true)]
+    public void A_directory_with_a_higher_revision_may_be_newer_unless_it_has_another_UID(string? uid, bool mayBeNewer)
+    {
+        const string Database = "/var/lib/etcd.20270104T000000Z/member/snap/db";
+        ClusterFacts facts = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
+        EtcdSnapshot outline = ModelFacts.Snapshot(facts.Topology, Database, 22120243700001) with { ClusterUid = uid };
+        OtherDatabase database = new(Database) { Content = outline, ClusterId = "f0" };
+        facts = facts with { Hosts = [.. facts.Hosts.Select(host => host with { OtherDatabases = [database] })] };
+
+        EtcdDataCopy shown = ClusterStatus.Of(facts).Copies.First(copy => copy.Path == Database);
+
+        Assert.Equal(mayBeNewer, new NewerCopies(facts, FromFolder).Notes().Any());
+        Assert.Equal(mayBeNewer, shown.Relation != EtcdDataCopyRelation.OtherCluster);
+    }
+
+    [Fact]
+    public void A_UID_in_a_database_never_disowns_data_that_may_have_the_ID_of_the_cluster()
+    {
+        ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
+        OtherDatabase database = new("/var/lib/etcd.bak/member/snap/db") { Content = ModelFacts.Snapshot(facts.Topology, "db", 500) };
+
+        Assert.True(ForeignDatabases.MayBeForeign(facts, database with { ClusterId = "f0" }));
+        Assert.False(ForeignDatabases.MayBeForeign(facts, database with { ClusterId = facts.ClusterId }));
+        Assert.False(ForeignDatabases.MayBeForeign(facts, database with { ClusterId = null }));
     }
 
     [Theory]
