@@ -18,6 +18,9 @@ internal sealed class TestVerdict(bool isQuiet)
     /// <summary>Whether the cmdlet has written a more specific error for the failed checks.</summary>
     public bool IsExplained { get; set; }
 
+    /// <summary>Whether the operator gets the results, so that the error only has to name the failed host checks.</summary>
+    public bool AreResultsShown { get; init; }
+
     /// <summary>Records that something could not be checked. The caller reports why.</summary>
     public void MarkIncomplete() => _isIncomplete = true;
 
@@ -56,8 +59,17 @@ internal sealed class TestVerdict(bool isQuiet)
         }
         else if (!_failed.IsEmpty && !IsExplained)
         {
-            pipeline.WriteError(ErrorRecords.From(Error([.. _failed]), null));
+            IEtcdTestResult[] failed = [.. _failed];
+            pipeline.WriteError(ErrorRecords.From(AreResultsShown ? ShortError(failed) : Error(failed), null));
         }
+    }
+
+    private static EtcdClusterException ShortError(IEtcdTestResult[] failed)
+    {
+        IEnumerable<string> checks = failed.OfType<EtcdHostCheck>().GroupBy(row => row.Check, row => row.Member.Name)
+            .Select(same => $"{same.Key} on {string.Join(", ", same.Distinct())}");
+        Message names = $" {string.Join("; ", checks)}. The results have the details.";
+        return new(EtcdError.TestFailed, Plural.Of(failed.Length, "check"), names, Message.Empty) { Subject = failed };
     }
 
     // In a pipeline, the operator does not see the results, so the error repeats the findings and their remedies.

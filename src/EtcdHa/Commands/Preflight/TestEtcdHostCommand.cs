@@ -25,6 +25,7 @@ namespace EtcdHa.Commands;
 /// <para>Each host tests its connection to the client port and peer port of every other host. On a host without an etcd manifest, nothing
 /// may be listening on these ports yet. In that case, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45
 /// seconds. The cmdlet also tests whether this computer can reach each client port, directly or through an SSH tunnel.</para>
+/// <para>If the members' URLs have DNS names, each host resolves them. A name must lead to its member from every other host.</para>
 /// <para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest
 /// folder. The cmdlet does not pull images, install software or change any configuration.</para>
 /// <para>If any host fails, the later cmdlets of the pipeline skip its whole cluster, whatever the error preference. Warnings do not
@@ -102,7 +103,9 @@ public sealed class TestEtcdHostCommand : ClusterCommand
 
     private protected override void Begin()
     {
-        Verdict = new(Quiet);
+        // After an error that stops the command, an assignment has no results either.
+        bool isLastCommand = MyInvocation.PipelinePosition == MyInvocation.PipelineLength;
+        Verdict = new(Quiet) { AreResultsShown = isLastCommand && !FleetOptions.IsStoppedByErrors(this) };
         _failed = new();
     }
 

@@ -23,6 +23,20 @@ public sealed class TestEtcdHostTests : CommandTest
         Assert.All(rows, r => Assert.Contains("127.0.0.1", r.HostName, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("| Out-Null", true)]
+    [InlineData("-ErrorAction Stop", true)]
+    public void The_error_repeats_the_findings_only_if_the_results_may_not_be_shown(string rest, bool repeats)
+    {
+        string message = One<string>(
+            $"{Unreachable} try {{ $null = $topology | Test-EtcdHost -ErrorVariable failed 2>$null {rest} }} "
+            + "catch { $failed = $_ }; \"$failed\"");
+
+        Assert.Contains("infra2", message, StringComparison.Ordinal);
+        Assert.Equal(repeats, message.Contains("127.0.0.1", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Quiet_gives_one_Boolean_for_all_clusters()
         => Assert.Equal(

@@ -12,11 +12,17 @@ internal sealed record FleetOptions(int ThrottleLimit, int FailureLimit, bool Ch
     /// <summary>Combines a cmdlet's parameters with the session's preferences. Call this method on the pipeline thread.</summary>
     public static FleetOptions Of(PSCmdlet cmdlet, int throttleLimit, int? failureLimit, bool changesClusters)
     {
-        object? action = cmdlet.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction")
-            ?? cmdlet.GetVariableValue("ErrorActionPreference");
-        bool stops = LanguagePrimitives.TryConvertTo(action, out ActionPreference preference) && preference == ActionPreference.Stop;
+        bool stops = IsStoppedByErrors(cmdlet);
         int defaultLimit = changesClusters ? 1 : int.MaxValue;
         int limit = stops ? 1 : failureLimit ?? defaultLimit;
         return new(throttleLimit, limit, changesClusters, stops);
+    }
+
+    /// <summary>Checks for -ErrorAction Stop, or the same preference. Call this method on the pipeline thread.</summary>
+    public static bool IsStoppedByErrors(PSCmdlet cmdlet)
+    {
+        object? action = cmdlet.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction")
+            ?? cmdlet.GetVariableValue("ErrorActionPreference");
+        return LanguagePrimitives.TryConvertTo(action, out ActionPreference preference) && preference == ActionPreference.Stop;
     }
 }
