@@ -31,6 +31,9 @@ internal sealed class EtcdPath(EtcdRoute route, Uri url, ResolvedSshTarget? host
 
     public EtcdEndpoint Endpoint => new(url, order == RouteOrder.SshOnly ? DialTunnelAsync : null) { Path = this };
 
+    /// <summary>The address of the tunnel's own member, if the URL has that member's DNS name; otherwise null.</summary>
+    public string? OwnAddress { get; init; }
+
     /// <summary>The SSH host, if the result of the request came through its tunnel.</summary>
     public string? From { get => order == RouteOrder.SshOnly ? host!.ToString() : field; private set; }
 
@@ -210,6 +213,19 @@ internal sealed class EtcdPath(EtcdRoute route, Uri url, ResolvedSshTarget? host
         finally
         {
             LoginTime += Stopwatch.GetElapsedTime(start);
+        }
+
+        if (OwnAddress is not null)
+        {
+            try
+            {
+                // On its own host, a name often resolves to 127.0.1.1, where etcd does not listen.
+                return await connection.ConnectAsync(OwnAddress, port, cancellationToken);
+            }
+            catch (EtcdSshException e) when (e.Id != EtcdError.SshConnectionLost)
+            {
+                // etcd may listen on another address, or the member may have moved.
+            }
         }
 
         return await connection.ConnectAsync(address, port, cancellationToken);

@@ -62,9 +62,10 @@ internal sealed record EtcdRoute(ISshConnector? Connector, SshTargetResolver Tar
             return new(this, url, null, RouteOrder.DirectFirst);
         }
 
+        string? own = From is null && url.Host == host.DnsName ? host.Address : null;
         if (From is not null || topology.ThroughSsh || Order == RouteOrder.SshOnly)
         {
-            return new(this, url, Target(), RouteOrder.SshOnly);
+            return new(this, url, Target(), RouteOrder.SshOnly) { OwnAddress = own };
         }
 
         try
@@ -72,7 +73,7 @@ internal sealed record EtcdRoute(ISshConnector? Connector, SshTargetResolver Tar
             ResolvedSshTarget target = Target();
             bool needsTunnel = !target.IsDirect || Tunneled.ContainsKey(url.Authority);
             RouteOrder order = Order ?? (needsTunnel ? RouteOrder.SshFirst : RouteOrder.DirectFirst);
-            return new(this, url, FallsBack || order != RouteOrder.DirectFirst ? target : null, order);
+            return new(this, url, FallsBack || order != RouteOrder.DirectFirst ? target : null, order) { OwnAddress = own };
         }
         catch (EtcdHaException)
         {
