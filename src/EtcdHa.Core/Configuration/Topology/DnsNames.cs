@@ -14,6 +14,14 @@ internal static partial class DnsNames
     /// </summary>
     public static bool IsSubdomain(string name) => name.Length is > 0 and <= MaxLength && Subdomain().IsMatch(name);
 
+    /// <summary>Returns a host's name in lower case and without a final dot; null for an IP address, even a malformed one.</summary>
+    public static string? AsHostName(string text)
+    {
+        string name = text.TrimEnd('.').ToLowerInvariant();
+        bool isNumber = name.All(c => char.IsAsciiDigit(c) || c == '.') || name.StartsWith("0x", StringComparison.Ordinal);
+        return IsSubdomain(name) && !isNumber ? name : null;
+    }
+
     /// <summary>Checks for <c>*.</c> followed by an RFC 1123 subdomain.</summary>
     public static bool IsWildcard(string name) =>
         name.Length <= MaxLength && name.StartsWith("*.", StringComparison.Ordinal) && IsSubdomain(name[2..]);

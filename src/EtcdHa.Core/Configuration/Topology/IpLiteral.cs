@@ -61,6 +61,8 @@ internal static class IpLiteral
             : null;
     }
 
+    public static bool IsLoopback(string text) => TryParse(text, out IPAddress address) && IPAddress.IsLoopback(address);
+
     public static bool IsIPv6(string text) =>
         TryParse(text, out IPAddress address) && address.AddressFamily == AddressFamily.InterNetworkV6;
 

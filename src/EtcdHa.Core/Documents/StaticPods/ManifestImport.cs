@@ -354,6 +354,7 @@ internal static class ManifestImport
             [
                 .. Member.PeerUrls.Concat((SettingOf(Member, Pod, ListenPeerUrls) ?? "").Split(','))
                     .Select(url => MemberUrl.Parse(url)?.Host).OfType<string>(),
+                Member.Address ?? "",
                 .. Member.PeerCertSans,
             ];
             return Array.Find(hosts, IsHostAddress)

@@ -16,6 +16,9 @@ internal sealed record ObservedMember(
     /// <summary>Whether the manifest was made up, as for a systemd service. It then says nothing about the Kubernetes version.</summary>
     public bool IsEquivalent { get; init; }
 
+    /// <summary>The host's address to which the name in the peer URL resolves; null if there is no such name or address.</summary>
+    public string? Address { get; init; }
+
     public IReadOnlyList<string> ServerCertSans { get; init; } = [];
 
     public IReadOnlyList<string> PeerCertSans { get; init; } = [];

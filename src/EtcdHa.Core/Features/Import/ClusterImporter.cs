@@ -17,6 +17,9 @@ internal sealed record FoundMember(EtcdClusterMember Entry, EtcdMember Via, Surv
 {
     /// <summary>The address to which the name in the peer URL resolves; null if the URL has an address, or if that is unknown.</summary>
     public string? Address { get; init; }
+
+    /// <summary>Whether the member's host is known to have <see cref="Address"/>, which may also be a NAT address.</summary>
+    public bool OwnsAddress { get; init; }
 }
 
 /// <summary>The topology of an existing cluster, with the certificates for its staging folder.</summary>
@@ -274,10 +277,15 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
     /// <summary>Returns the address of a name, which may resolve only in the hosts' network; null if it has none.</summary>
     protected async Task<string?> ResolveAsync(string name, SurveyedHost on, CancellationToken cancellationToken)
     {
-        var query = new HostQuery<string?>(
-            $"getent ahosts {PosixShell.Quote(name)} | sed -n '1s/^\\([^ ]*\\).*/address|\\1/p'", answer => answer.Value("address"));
+        var query = new HostQuery<string[]>(
+            $"getent ahosts {PosixShell.Quote(name)} | sed 's/^\\([^ ]*\\).*/address|\\1/'", answer => answer.Values("address"));
         HostSession session = await context.Hosts.OpenAsync(on.Via, cancellationToken);
-        return await session.QueryAsync(query, cancellationToken) is { } address && IpLiteral.TryParse(address, out _) ? address : null;
+
+        // A host's own name may have the address 127.0.1.1. Of two address families, the host's etcd shows the cluster's.
+        bool isSix = EtcdUrls.Parse(on.Settings[EtcdUrls.ListenPeerFlag]).Any(url => IpLiteral.IsIPv6(url.Host));
+        return (await session.QueryAsync(query, cancellationToken))
+            .Where(address => IpLiteral.TryParse(address, out _) && !IpLiteral.IsLoopback(address))
+            .OrderBy(address => IpLiteral.IsIPv6(address) != isSix).FirstOrDefault();
     }
 
     protected static string? Sha256Of(string? ca) => ca is null ? null : new PlacedCertificate(ca, default).Document?.Sha256;

@@ -1,3 +1,5 @@
+using System.Net;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
@@ -21,6 +23,9 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         EtcdError.SshConnectTimeout, EtcdError.SshHostUnreachable, EtcdError.SshUnreachableFromJumpHost, EtcdError.SshNoAnswer,
         EtcdError.SshProxyCommandFailed, EtcdError.EtcdNotRunning,
     ];
+
+    // The addresses of the names at which the workstation has reached no host.
+    private readonly Dictionary<string, string> _addresses = [];
 
     /// <summary>The Kubernetes version to put in the topology; null to derive it from the manifests.</summary>
     public string? KubernetesVersion { get; init; }
@@ -51,7 +56,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
             members[i] = await WithUrlOfHostAsync(members[i], cancellationToken);
             if (UrlOf(members[i].Entry) is { IsAddress: false } url)
             {
-                members[i] = members[i] with { Address = await ResolveAsync(url.Host, start, cancellationToken) };
+                members[i] = await WithAddressAsync(members[i], url.Host, start, cancellationToken);
             }
         }
 
@@ -136,6 +141,11 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         EtcdClusterMember[] entries, SurveyedHost start, FoundList list, CancellationToken cancellationToken)
     {
         FoundMember[] members = await FindHostsAsync(entries, HostOf, cancellationToken);
+        if (await ResolveUnreachedAsync(members, start, cancellationToken))
+        {
+            members = await FindHostsAsync(entries, HostOf, cancellationToken);
+        }
+
         FoundMember[] again = await FindHostsAsync([.. members.Select(AtClientHost)], HostOf, cancellationToken);
         return [.. members.Zip(again, (first, second) => second.Host is null ? first : second)];
 
@@ -143,6 +153,37 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
 
         static EtcdClusterMember AtClientHost(FoundMember member)
             => member is { Host: null, Entry.UrlAtClientHost: { } url } ? member.Entry with { GuessedUrl = url } : member.Entry;
+    }
+
+    // The names may resolve only in the hosts' network. Returns whether there is an address to try.
+    private async Task<bool> ResolveUnreachedAsync(FoundMember[] members, SurveyedHost start, CancellationToken cancellationToken)
+    {
+        foreach (string name in members.Where(member => member.Host is null).Select(member => member.Via.Address))
+        {
+            bool isUnreached = Survey.FailureAt(name) is EtcdSshException error && HostIsDown.Contains(error.Id);
+            if (isUnreached && DnsNames.AsHostName(name) is not null && await ResolveAsync(name, start, cancellationToken) is { } address)
+            {
+                _addresses[name] = address;
+            }
+        }
+
+        return _addresses.Count > 0;
+    }
+
+    // An etcd that listens on all addresses does not show which one is the member's.
+    private async Task<FoundMember> WithAddressAsync(
+        FoundMember member, string name, SurveyedHost start, CancellationToken cancellationToken)
+    {
+        SurveyedHost witness = member.Host == start ? Survey.Hosts.FirstOrDefault(host => host != start) ?? start : start;
+        string? address = await ResolveAsync(name, witness, cancellationToken);
+        if (address is null || member.Host is not { } own)
+        {
+            return member with { Address = address };
+        }
+
+        HostSession session = await Context.Hosts.OpenAsync(own.Via, cancellationToken);
+        HostAnswer answer = await session.QueryAsync([AddressCheck.Addresses], cancellationToken, mayFail: true);
+        return member with { Address = address, OwnsAddress = answer.Of(AddressCheck.Addresses).Contains(IPAddress.Parse(address)) };
     }
 
     // Copies of the key on other hosts are reported later, as drift.
@@ -162,7 +203,12 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     // The topology of an import is written to reach the hosts, so a name is as good as an address. Its first member is only the start.
     protected override EtcdMember GuessHost(EtcdClusterMember entry)
         => Given.Members.Skip(1).FirstOrDefault(m => IsAt(m, entry) || m.Name == entry.Name)
-            ?? LikeListedMember(entry, keepsHostKeyPolicy: false);
+            ?? LikeListedMember(AtKnownAddress(entry), keepsHostKeyPolicy: false);
+
+    private EtcdClusterMember AtKnownAddress(EtcdClusterMember entry)
+        => entry.Url is { } url && _addresses.TryGetValue(url.Host, out string? address)
+            ? entry with { GuessedUrl = url with { Host = address } }
+            : entry;
 
     // Finds the ID of a cluster that has lost all data. A reused host keeps its old records, so the ID must follow from a unique token.
     private static string? RecordedId(EtcdTopology topology, SurveyedHost[] hosts) => hosts.SelectMany(host => host.Records)

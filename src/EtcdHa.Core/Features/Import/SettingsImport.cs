@@ -121,6 +121,7 @@ internal sealed class SettingsImport(IReadOnlyList<FoundMember> members, Observe
         {
             Settings = flags is [] ? null : host.Settings,
             IsEquivalent = flags is not null,
+            Address = member.OwnsAddress ? member.Address : null,
             ServerCertSans = OwnSans(member, KubeadmCertificates.ServerName),
             PeerCertSans = OwnSans(member, KubeadmCertificates.PeerName),
         };
