@@ -8,14 +8,18 @@ namespace EtcdHa.Core.Engine;
 /// <summary>The part of <see cref="ClusterFactsReader"/> that chooses the hosts for a <see cref="CauseSearch"/>.</summary>
 internal sealed class CauseReader(ClusterFacts facts, ClusterHosts hosts, TimeProvider clock)
 {
-    /// <summary>Runs nothing on a healthy cluster, unless it is stacked, or a member has restarted or does not answer directly.</summary>
+    /// <summary>
+    /// Runs nothing on a healthy cluster, unless it is stacked or has DNS names, or a member has restarted or does not answer directly.
+    /// </summary>
     public async Task<FoundCauses> ReadAsync(CancellationToken cancellationToken)
     {
-        EtcdMember[] own = [.. facts.OwnHosts.Select(host => host.Member)];
+        EtcdMember[] replacements = [.. facts.Topology.Members.Select(facts.ReplacementOf).OfType<EtcdMember>()];
+        EtcdMember[] own = [.. facts.OwnHosts.Select(host => host.Member).Where(member => facts.ReplacementOf(member) is null)];
         EtcdMember[] doubtful = [.. own.Where(member => AnswersOnlyThroughSsh(member) || HasRestarted(member))];
         EtcdMember[] suspects =
             [.. own.Where(member => !facts.IsHealthy(member) && facts.HostOf(member)!.Etcd.Stopped is null), .. doubtful];
-        if (suspects.Length == 0 && HostKind.Of(facts.Topology) != HostKind.KubernetesNode)
+        bool hasNames = facts.Topology.Members.Any(member => member.DnsName is not null);
+        if (suspects.Length == 0 && !hasNames && HostKind.Of(facts.Topology) != HostKind.KubernetesNode)
         {
             return FoundCauses.None;
         }
@@ -23,6 +27,7 @@ internal sealed class CauseReader(ClusterFacts facts, ClusterHosts hosts, TimePr
         var search = new CauseSearch(facts.Topology, hosts, clock)
         {
             Joining = [.. suspects.Where(member => facts.View.Find(member) is { HasStarted: false } or { IsLearner: true })],
+            Replacements = replacements,
             DataMinors = facts.OwnHosts.ToDictionary(host => host.Member, host => host.DataMinor),
         };
         FoundCauses found = await search.RunAsync(suspects, [.. own.Except(suspects)], cancellationToken);
@@ -38,7 +43,7 @@ internal sealed class CauseReader(ClusterFacts facts, ClusterHosts hosts, TimePr
     // Most causes keep etcd from running or from reaching its peers, which a healthy member disproves.
     private bool CanAffectHealthy(HostCause cause, EtcdMember member) => cause.Id switch
     {
-        EtcdFindingId.PortBlocked => AnswersOnlyThroughSsh(member) || cause.Stops.Count > 1,
+        EtcdFindingId.PortBlocked or EtcdFindingId.DnsNameWrong => AnswersOnlyThroughSsh(member) || cause.Stops.Count > 1,
         EtcdFindingId.OutOfMemory or EtcdFindingId.CgroupDriverMismatch or EtcdFindingId.EtcdStoppedByKubelet => true,
         _ => false,
     };

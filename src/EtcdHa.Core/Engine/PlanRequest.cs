@@ -23,6 +23,9 @@ internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMemb
     /// <summary>The names of the members for which <see cref="MemberTarget.DropsFurtherCas"/> is set.</summary>
     public IReadOnlyList<string> WithFurtherCas { get; init; } = [];
 
+    /// <summary>The members before the operation gives them other hosts; empty if it does not.</summary>
+    public IReadOnlyList<EtcdMember> FormerMembers { get; init; } = [];
+
     /// <param name="session">Null if the host's name is not needed.</param>
     public MemberTarget Target(EtcdMember member, HostSession? session = null)
         => new(Topology, member, session?.HostName ?? "", StagingPath)

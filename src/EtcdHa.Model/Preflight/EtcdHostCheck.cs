@@ -10,7 +10,7 @@ public sealed record EtcdHostCheck : EtcdMemberResult, IEtcdTestResult
     public required EtcdHostCheckKind Check { get; init; }
 
     /// <summary>
-    /// The checked path, port (<c>2379</c>), or member and port (<c>infra1:2380</c>); empty for a check with one result per host.
+    /// The checked path, DNS name, port (<c>2379</c>), or member and port (<c>infra1:2380</c>); empty if a host has one result.
     /// </summary>
     public string Target { get; init; } = "";
 

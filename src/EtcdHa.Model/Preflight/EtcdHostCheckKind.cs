@@ -59,6 +59,9 @@ public enum EtcdHostCheckKind
     /// <summary>Checks that a port that etcd needs is free. If the port is in use, the check reports the process that uses it.</summary>
     Port,
 
+    /// <summary>Checks that a DNS name in a member's URLs leads to that member from each host.</summary>
+    DnsName,
+
     /// <summary>Checks that the host can connect to a port on another member's host.</summary>
     Reachability,
 

@@ -120,8 +120,11 @@ public enum EtcdFindingId
     /// <summary>The kubelet is not running or does not start at boot, so etcd or the API server would not be restarted.</summary>
     KubeletDown,
 
-    /// <summary>A firewall drops or rejects connections to a member's peer port or client port.</summary>
+    /// <summary>Connections to a member's peer port or client port are dropped or rejected, although its host is up.</summary>
     PortBlocked,
+
+    /// <summary>On some hosts, a member's DNS name resolves to no address, or to one that does not lead to the member.</summary>
+    DnsNameWrong,
 
     /// <summary>A host no longer has its member's address.</summary>
     AddressMissing,

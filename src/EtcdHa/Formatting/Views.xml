@@ -20,6 +20,7 @@
   <Table Type="EtcdMember">
     <Column>Name</Column>
     <Column>Address</Column>
+    <Column>DnsName</Column>
     <Column As="OrDefault">SshTarget</Column>
     <Column As="Settings">ExtraArgs</Column>
   </Table>

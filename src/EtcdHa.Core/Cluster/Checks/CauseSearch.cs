@@ -23,6 +23,9 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
     /// <summary>The members that have been added, but do not vote yet. The others' firewalls may not know their addresses.</summary>
     public IReadOnlyList<EtcdMember> Joining { get; init; } = [];
 
+    /// <summary>The members that are moving to new hosts, with their new addresses. Only their DNS names are checked.</summary>
+    public IReadOnlyList<EtcdMember> Replacements { get; init; } = [];
+
     /// <summary>The minor versions that the members' databases need, if the caller has read them.</summary>
     public IReadOnlyDictionary<EtcdMember, int?> DataMinors { get; init; } = new Dictionary<EtcdMember, int?>();
 
@@ -34,9 +37,16 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         CauseChecks?[] answers = await Task.WhenAll(
             suspects.Concat(others).Select(member => CheckAsync(member, suspects, cancellationToken)));
         CauseChecks[] all = [.. answers.OfType<CauseChecks>()];
-        Link[] links = await LinksAsync(all, cancellationToken);
+
+        // A host without its address cannot be reached for that reason.
+        CauseChecks[] present = [.. all.Where(host => host.Firewall is not null)];
+        NamedEndpoint[] names = [.. NamesOf(present)];
+        Probe?[] probed = await Task.WhenAll(present.Select(from => ProbeAsync(from, present, names, cancellationToken)));
+        Probe[] probes = [.. probed.OfType<Probe>()];
+        Link[] links = await WithoutExitedAsync([.. probes.SelectMany(probe => probe.Links)], cancellationToken);
+        IEnumerable<HostCause> ofNames = names.Select(name => OfName(name, present, probes)).OfType<HostCause>();
         HostCause[] clocks = [.. OfClocks(all)];
-        List<HostCause> causes = [.. all.SelectMany(host => host.Causes()), .. OfLinks(links), .. clocks];
+        List<HostCause> causes = [.. all.SelectMany(host => host.Causes()), .. ofNames, .. OfLinks(links), .. clocks];
         if (!clocks.Any(cause => cause.Stops.Count > 0))
         {
             causes.AddRange(OfRejections(all));
@@ -103,49 +113,83 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         }
     }
 
-    private async Task<Link[]> LinksAsync(CauseChecks[] all, CancellationToken cancellationToken)
+    private IEnumerable<NamedEndpoint> NamesOf(CauseChecks[] present)
     {
-        // A host without its address cannot be reached for that reason.
-        CauseChecks[] present = [.. all.Where(host => host.Firewall is not null)];
-        Link[] links = [.. (await Task.WhenAll(present.Select(ConnectAsync))).SelectMany(found => found)];
+        // A healthy member that does not run on its host has moved, and then the topology is outdated, not the name.
+        IEnumerable<NamedEndpoint> inspected =
+            from host in present
+            where host.IsSuspect || host.Symptoms.IsRunning
+            from name in NamedEndpoint.Of(topology, host.Member)
+            select name with { HostAddresses = host.Addresses, IsListening = EndpointOf(host, name.Port).IsListening == true };
+        return inspected.Concat(Replacements.SelectMany(member => NamedEndpoint.Of(topology, member))).Where(name => name.IsRequired);
+    }
 
-        // An etcd that keeps crashing listens only for a moment. A refused connection after its exit is no sign of a firewall.
+    // Healthy members have shown that their ports are open, but not that their names are right: etcd keeps its connections.
+    private async Task<Probe?> ProbeAsync(
+        CauseChecks from, CauseChecks[] present, NamedEndpoint[] names, CancellationToken cancellationToken)
+    {
+        CauseChecks[] peers = [.. present.Where(to => to != from && (to.IsSuspect || from.IsSuspect))];
+        (CauseChecks To, ReachableEndpoint Endpoint)[] targets =
+        [
+            .. peers.SelectMany(
+                to => (int[])[to.Member.EffectivePeerPort(topology), to.Member.EffectiveClientPort(topology)],
+                (to, port) => (to, EndpointOf(to, port))),
+        ];
+        NamedEndpoint[] needed = [.. names.Where(name => name.Member != from.Member)];
+        int? processId = NameCheck.ProcessOf(from.Symptoms.Etcd);
+        string script = ReachabilityCheck.Script(
+            targets.Select(target => (target.To.Member, target.Endpoint.Port)), NameCheck.Script(needed, from.Member.Name, processId));
+        if (targets.Length + needed.Length == 0 || await TryAsync(from, script, cancellationToken) is not { } answer)
+        {
+            return null;
+        }
+
+        IEnumerable<Link> links = targets.Zip(
+            ReachabilityCheck.Evaluate(answer, from.Member, targets.Select(target => target.Endpoint)),
+            (target, result) => new Link(from, target.To, target.Endpoint, result)
+            {
+                IsPeerPort = target.Endpoint.Port == target.To.Member.EffectivePeerPort(topology),
+                IsRefused = ReachabilityCheck.IsRefused(answer, target.Endpoint),
+                ShowsFirewall = ReachabilityCheck.ShowsFirewall(answer, target.Endpoint),
+            });
+        return new(from, [.. links], new(from.Member.Name, answer, processId));
+    }
+
+    // An etcd that keeps crashing listens only for a moment. A refused connection after its exit is no sign of a firewall.
+    private async Task<Link[]> WithoutExitedAsync(Link[] links, CancellationToken cancellationToken)
+    {
         CauseChecks[] refusing = [.. links.Where(link => link.IsRefused).Select(link => link.To).Distinct()];
         bool[] isAlive = await Task.WhenAll(refusing.Select(StillRunsAsync));
         return [.. links.Where(link => !link.IsRefused || isAlive[Array.IndexOf(refusing, link.To)])];
-
-        async Task<IEnumerable<Link>> ConnectAsync(CauseChecks from)
-        {
-            (CauseChecks To, ReachableEndpoint Endpoint)[] targets =
-            [
-                .. present.Where(to => to != from && (to.IsSuspect || from.IsSuspect)).SelectMany(
-                    to => (int[])[to.Member.EffectivePeerPort(topology), to.Member.EffectiveClientPort(topology)],
-                    (to, port) => (to, EndpointOf(to, port))),
-            ];
-            var query = new HostQuery<HostAnswer>(ReachabilityCheck.Script(targets.Select(t => (t.To.Member, t.Endpoint.Port))), a => a);
-            if (targets.Length == 0 || await TryAsync(from, query) is not { } answer)
-            {
-                return [];
-            }
-
-            return targets.Zip(
-                ReachabilityCheck.Evaluate(answer, from.Member, targets.Select(target => target.Endpoint)),
-                (target, result) => new Link(from, target.To, target.Endpoint, result)
-                {
-                    IsPeerPort = target.Endpoint.Port == target.To.Member.EffectivePeerPort(topology),
-                    IsRefused = ReachabilityCheck.IsRefused(answer, target.Endpoint),
-                });
-        }
 
         async Task<bool> StillRunsAsync(CauseChecks host)
         {
             string tests = string.Concat(host.Symptoms.Etcd.Own.Select(etcd => $"[ -d /proc/{etcd.Id} ] || echo 'etcd-exited|'\n"));
             return !links.Any(link => link.To == host && link.IsRefused && !link.IsOpen)
-                || (tests.Length > 0 && await TryAsync(host, new(tests, a => a)) is { } found && found.Value("etcd-exited") is null);
+                || (tests.Length > 0 && await TryAsync(host, tests, cancellationToken) is { } found && found.Value("etcd-exited") is null);
+        }
+    }
+
+    private Task<HostAnswer?> TryAsync(CauseChecks host, string script, CancellationToken cancellationToken)
+        => hosts.TryQueryAsync(host.Member, new HostQuery<HostAnswer>(script, answer => answer), QueryTime, cancellationToken);
+
+    private HostCause? OfName(NamedEndpoint name, CauseChecks[] present, Probe[] probes)
+    {
+        CheckResult result = NameCheck.Evaluate(name, [.. probes.Select(probe => probe.Names)]);
+        if (result.Severity != EtcdCheckSeverity.Error)
+        {
+            return null;
         }
 
-        Task<HostAnswer?> TryAsync(CauseChecks host, HostQuery<HostAnswer> query)
-            => hosts.TryQueryAsync(host.Member, query, QueryTime, cancellationToken);
+        // An etcd that does not run has another cause, unless it is the one that cannot find its peers.
+        IEnumerable<CauseChecks> misled = probes.Where(probe => probe.Names.StateOf(name) == NameState.Wrong).Select(probe => probe.From);
+        IEnumerable<string> stopped = present.Where(host => host.Member == name.Member && host.Symptoms.IsRunning).Concat(misled)
+            .Where(host => host.IsSuspect && !EtcdLog.ReportsDataLoss(host.Symptoms.LastErrors)).Select(host => host.Member.Name);
+        EtcdMember member = topology.Members.First(one => one.Name == name.Member.Name);
+        return new(DnsNameWrong, member, result.Finding, Effect.ChangesHost | Effect.ConnectsMembers, result.Remedy)
+        {
+            Stops = [.. stopped.Union(Replacements.Contains(name.Member) ? [member.Name] : [])],
+        };
     }
 
     private static ReachableEndpoint EndpointOf(CauseChecks host, int port)
@@ -186,6 +230,9 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         HostCause cause = (blocked[0].Result, incoming.Length) switch
         {
             ({ Value: null } noRoute, _) => Blocked($"from {blocked[0].From.Member}, {noRoute.Finding}", noRoute.Remedy),
+            _ when !blocked.Any(link => link.ShowsFirewall) => Blocked(
+                $"from {blocked[0].From.Member}, {blocked[0].Result.Finding}", blocked[0].Result.Remedy,
+                blocked[0].To == host ? [.. blocked[0].Result.Commands] : []),
             (_, 0) => Blocked($"a firewall blocks its connections to {what} of the other members", outgoing),
             _ when incoming.Length < blocked.Length
                 => Blocked($"a firewall blocks {what} in both directions", $"{outgoing} {remedy}", commands),
@@ -238,11 +285,15 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
                 .FirstOrDefault(source => all.Any(peer => peer != host && peer.Symptoms.RejectionOf([source]) is not null)),
         };
 
+    private sealed record Probe(CauseChecks From, IReadOnlyList<Link> Links, NameAnswer Names);
+
     private sealed record Link(CauseChecks From, CauseChecks To, ReachableEndpoint Endpoint, CheckResult Result)
     {
         public bool IsPeerPort { get; init; }
 
         public bool IsRefused { get; init; }
+
+        public bool ShowsFirewall { get; init; }
 
         /// <summary>A port on which nothing listens refuses the connection.</summary>
         public bool IsOpen => Result.Severity == EtcdCheckSeverity.Passed || (IsRefused && Endpoint.IsListening == false);

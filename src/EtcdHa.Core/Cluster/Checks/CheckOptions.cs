@@ -1,3 +1,5 @@
+using EtcdHa.Core.Host;
+
 namespace EtcdHa.Core.Cluster.Checks;
 
 /// <summary>The installation options that affect the preflight checks.</summary>
@@ -12,4 +14,10 @@ internal sealed record CheckOptions(
 {
     /// <summary>Whether to leave out the checks that write a temporary file or open a port.</summary>
     public bool IsReadOnly { get; init; }
+
+    /// <summary>The members that keep running beside the checked ones. Their hosts only look up DNS names.</summary>
+    public IReadOnlyList<(EtcdMember Member, HostSession Session)> Peers { get; init; } = [];
+
+    /// <summary>The members before a change of their hosts. No DNS name may still lead to such a host.</summary>
+    public IReadOnlyList<EtcdMember> FormerMembers { get; init; } = [];
 }

@@ -18,10 +18,12 @@ internal sealed record ReachableEndpoint(EtcdMember Member, int Port, bool? IsLi
 /// <summary>Tests real TCP connections from one host to the client and peer ports of all other hosts.</summary>
 internal static class ReachabilityCheck
 {
-    /// <summary>Connects to each member at the address that its peers use.</summary>
-    public static string Script(IEnumerable<(EtcdMember Member, int Port)> endpoints) => CheckFunctions.Connect + $$"""
+    /// <summary>Connects to each member's address, so that the result does not depend on DNS.</summary>
+    /// <param name="lookups">The <see cref="NameCheck.Script"/> for the same members, which runs at the same time.</param>
+    public static string Script(IEnumerable<(EtcdMember Member, int Port)> endpoints, string lookups) => CheckFunctions.Connect + $$"""
+        {{(lookups.Length == 0 ? "" : $"(\n{lookups}) &")}}
         reach() { printf 'reach|%s:%s|%s\n' "$1" "$3" "$(connect "$2" "$3")"; }
-        {{string.Join('\n', endpoints.Select(e => $"reach {ShellArguments(e.Member)} {e.Port} &"))}}
+        {{string.Join('\n', endpoints.Select(e => $"reach {PosixShell.Join(e.Member.Name, e.Member.Address)} {e.Port} &"))}}
         printf 'reach-self|%s\n' "$(connect 127.0.0.1 1)"
         wait
         """.ReplaceLineEndings("\n");
@@ -32,11 +34,16 @@ internal static class ReachabilityCheck
     public static async Task RequireAsync(
         HostSession session, EtcdMember from, IReadOnlyList<(EtcdMember Member, int Port)> endpoints, CancellationToken cancellationToken)
     {
-        RemoteOutput output = await session.RunAsync(
-            "test a connection", HostQuery.Join([Script(endpoints)], mayFail: true), TimeSpan.FromSeconds(30), cancellationToken);
+        NamedEndpoint[] names =
+            [.. endpoints.Where(e => e.Member.DnsName is not null).Select(e => new NamedEndpoint(e.Member, e.Member.DnsName!, e.Port))];
+        string script = HostQuery.Join([Script(endpoints, NameCheck.Script(names, from.Name))], mayFail: true);
+        RemoteOutput output = await session.RunAsync("test a connection", script, TimeSpan.FromSeconds(30), cancellationToken);
+        RemoteAnswer answer = output.ThrowIfFailed().Answer;
         IEnumerable<ReachableEndpoint> closed = endpoints.Select(e => new ReachableEndpoint(e.Member, e.Port, IsListening: false));
-        if (Evaluate(output.ThrowIfFailed().Answer, from, closed)
-            .FirstOrDefault(result => result.Severity >= EtcdCheckSeverity.Warning) is { } failure)
+        CheckResult? wrongName = names.Select(name => NameCheck.Evaluate(name, [new(from.Name, answer)]))
+            .FirstOrDefault(result => result.Severity == EtcdCheckSeverity.Error);
+        CheckResult? closedPort = Evaluate(answer, from, closed).FirstOrDefault(result => result.Severity >= EtcdCheckSeverity.Warning);
+        if ((wrongName ?? closedPort) is { } failure)
         {
             throw new EtcdHostException(EtcdError.PreflightFailed, session.HostName, $"{failure.Finding}. {failure.Remedy}")
             {
@@ -45,20 +52,52 @@ internal static class ReachabilityCheck
         }
     }
 
-    private static string ShellArguments(EtcdMember member) => PosixShell.Join(member.Name, member.DnsName ?? member.Address);
-
     /// <summary>Returns one result per endpoint from the output of <see cref="Script"/>.</summary>
     public static IEnumerable<CheckResult> Evaluate(RemoteAnswer answer, EtcdMember from, IEnumerable<ReachableEndpoint> endpoints)
     {
         ILookup<string, string[]> answers = answer.Rows("reach", 3).ToLookup(f => f[0]);
+        bool isSlow = IsSlow(answer);
+        return endpoints.Select(e => ResultFor(e) with { Target = e.Name });
 
-        // A host that is too slow to connect to itself says nothing about the network.
-        bool isSlow = answer.Rows("reach-self", 2).Any(row => row[0] is "124" or "143");
-        return endpoints.Select(e => Of(answers[e.Name].FirstOrDefault(row => !isSlow || !IsTimeout(row[1], row[2])), from, e) with
+        CheckResult ResultFor(ReachableEndpoint to)
         {
-            Target = e.Name,
-        });
+            // Behind NAT, the peers need no route to the member's own address. NameCheck has tested the address that they use.
+            string[]? resolved = to.Member.DnsName is { } name ? new NameAnswer(from.Name, answer).OnHost(name) : null;
+            if (resolved is { Length: > 0 } && !resolved.Contains(to.Member.Address))
+            {
+                return Inform(EtcdHostCheckKind.Reachability, $"not tested: {to.Member.DnsName} does not resolve to {to.Member.Address}");
+            }
+
+            return Of(answers[to.Name].FirstOrDefault(row => !isSlow || !IsTimeout(row[1], row[2])), from, to);
+        }
     }
+
+    /// <summary>Interprets the exit code and the message that the shell function <c>connect</c> has printed in an answer.</summary>
+    public static ConnectResult ResultOf(RemoteAnswer answer, string code, string output)
+    {
+        if (code == "no-tool" || (IsTimeout(code, output) && IsSlow(answer)))
+        {
+            return ConnectResult.Unknown;
+        }
+
+        if (code == "0")
+        {
+            return ConnectResult.Accepted;
+        }
+
+        return output.Contains("refused", StringComparison.OrdinalIgnoreCase) ? ConnectResult.Refused : ConnectResult.Failed;
+    }
+
+    /// <summary>Checks whether only a firewall explains a failed connection.</summary>
+    public static bool ShowsFirewall(RemoteAnswer answer, ReachableEndpoint to)
+        => answer.Rows("reach", 3).Any(row => row[0] == to.Name && ShowsFirewall(row[2], to));
+
+    // "No route to host" is also the message for a missing ARP answer, so it counts only if the host has rules.
+    private static bool ShowsFirewall(string output, ReachableEndpoint to)
+        => to.IsListening == true && (!IsProhibited(output) || to.Firewall is { Tool: not null });
+
+    // A host that is too slow to connect to itself says nothing about the network.
+    private static bool IsSlow(RemoteAnswer answer) => answer.Rows("reach-self", 2).Any(row => row[0] is "124" or "143");
 
     private static CheckResult Of(string[]? answer, EtcdMember from, ReachableEndpoint to)
     {
@@ -71,10 +110,13 @@ internal static class ReachabilityCheck
         bool isRefused = output.Contains("refused", StringComparison.OrdinalIgnoreCase);
         string open = $"Open TCP port {to.Port} on {to.Member.Name} ({to.Member.Address}) for connections from {from.Name} "
             + $"({from.Address}). Check the firewalls on both hosts and any firewall between them.";
+        string route = $"Check the route from {from.Name} ({from.Address}) to {to.Member.Name} ({to.Member.Address}), and that TCP port "
+            + $"{to.Port} is allowed on the way.";
+        bool isFirewall = ShowsFirewall(output, to);
         CheckResult Blocked(string finding) => to.Firewall is { Tool: not null } firewall
             && firewall.Open(to.Member, [to.Port]) is var (remedy, commands)
             ? Error(Kind, finding, remedy) with { Commands = commands, Value = to }
-            : Error(Kind, finding, open) with { Value = to };
+            : Error(Kind, finding, isFirewall ? open : route) with { Value = to };
 
         return code switch
         {
@@ -90,10 +132,9 @@ internal static class ReachabilityCheck
 
             // firewalld answers with an ICMP message that the kernel reports like this.
             _ when to.Firewall is not null && IsProhibited(output)
-                => Blocked($"{to.Name} cannot be reached ({Reason(output)}) although its host is up: a firewall rejects the connection"),
-            _ => Error(
-                Kind, $"{to.Name} cannot be reached: {Reason(output)}",
-                "The host has no route to the member or cannot resolve its name. On the host, run 'ip route get' and 'getent hosts'."),
+                => Blocked($"{to.Name} cannot be reached ({Reason(output)}) although its host is up"
+                    + (isFirewall ? ": a firewall rejects the connection" : "")),
+            _ => Error(Kind, $"{to.Name} cannot be reached: {Reason(output)}", route),
         };
     }
 

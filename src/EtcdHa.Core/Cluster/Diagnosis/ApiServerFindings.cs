@@ -230,7 +230,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
                     CheckFailed, NotChecked, host.Host, $"it is unknown whether the API server works: {Answers.Problem}",
                     Proposals.Manual(Effect.Reads, $"Check the load on {host.Host}, and try kubectl there.").As(EtcdActionKind.Inspect)),
             ],
-            _ => OfWorking(),
+            _ => [.. OfWorking(), .. Answers.WrongNames.Select(OfName)],
         };
     }
 
@@ -391,14 +391,27 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             return null;
         }
 
+        if (Answers.WrongNames.Count > 0)
+        {
+            return Broken(
+                $"its host cannot connect to any endpoint. {string.Join(". ", Answers.WrongNames.Select(name => name.Finding))}",
+                Answers.WrongNames.Select(CorrectName));
+        }
+
         ApiServerEndpoint first = Answers.Endpoints.MaxBy(endpoint => endpoint.Member is { } member && facts.IsHealthy(member))!;
         return Broken(
             $"its host cannot connect to any endpoint ({first.Url}: {first.Error})",
             Proposals.Manual(
                 Effect.ChangesHost,
-                $"Allow connections from {host.Host} to {Endpoints} in all firewalls. etcd must listen there, and its server "
+                $"Allow connections from {host.Host} to {Endpoints}. etcd must listen there, and its server "
                     + "certificate must have that name or address as a SAN."));
     }
+
+    private Finding OfName(CheckResult name)
+        => new(DnsNameWrong, Warning, host.Host, $"the API server cannot use one endpoint: {name.Finding}", CorrectName(name));
+
+    private static Proposal CorrectName(CheckResult name)
+        => Proposals.Manual(Effect.ChangesHost, name.Remedy + " An API server sees a change of /etc/hosts only after its next start.");
 
     private Finding? OfCertificates()
     {

@@ -90,7 +90,7 @@ internal static class CauseFindings
         IEnumerable<Proposal> steps = cause.Id switch
         {
             AddressMissing when host is not null => OfAddress(facts, cause, host),
-            PortBlocked => [byHand with { Sequel = "etcd can take a minute to connect again." }],
+            PortBlocked or DnsNameWrong => [byHand with { Sequel = "etcd can take a minute to connect again." }],
             PortInUse when cause.Commands.Count > 0 => [byHand.If(Questions.ProgramIsUnwanted)],
             KubeletDown or CgroupDriverMismatch when isDedicated && !byHand.Instructions.Effects.HasFlag(Effect.MayStartPod)
                 => [configure.As(kind).OrElse(byHand)],
@@ -116,12 +116,13 @@ internal static class CauseFindings
             steps = steps.Select(ConnectingMembers);
         }
 
-        // A member that may not run stays down without this cause too. A closed port or a wrong clock keeps no process from starting.
-        bool staysDown = cause.Id is not (PortBlocked or ClockWrong) && !StartVerdict.MayRun(facts, member);
+        // A member that may not run stays down without this cause too. The network or a wrong clock keeps no process from starting.
+        bool staysDown = cause.Id is not (PortBlocked or DnsNameWrong or ClockWrong) && !StartVerdict.MayRun(facts, member);
         IEnumerable<EtcdMember> stopped = facts.Topology.Members.Where(one => !staysDown && cause.Stops.Contains(one.Name));
         return new(cause.Id, severity, member.Name, cause.Evidence, steps)
         {
             Stops = [.. stopped.Where(one => StartVerdict.HasUsableData(facts, one)).Select(one => one.Name)],
+            IsCause = cause.Id == DnsNameWrong && cause.Stops.Count > 0,
         };
     }
 

@@ -59,6 +59,15 @@ internal static class MemberFindings
                 [commands.Repair(member).When(facts.CanLock).OrElse(backUp)]);
         }
 
+        // The topology still has the old host, whose state no longer matters.
+        if (facts.ReplacementOf(member) is { } replacement)
+        {
+            return new(MemberNotJoined, Warning, member.Name, $"its new host {replacement.Address} has not finished joining")
+            {
+                CausedBy = MemberChangeUnfinished,
+            };
+        }
+
         if (host?.Restore is not null && UnfinishedRestore.Of(facts) is { HoldsCluster: true } && !facts.HasQuorum)
         {
             string effect = host.IsRestoredBy(host.Restore) ? "has replaced the member's data" : "has interrupted the member";

@@ -46,6 +46,7 @@ internal static class Runbooks
         [DiskSpaceLow] = new("Troubleshooting"),
         [KubeletDown] = new("Troubleshooting"),
         [PortBlocked] = new("Troubleshooting"),
+        [DnsNameWrong] = new("Troubleshooting"),
         [AddressMissing] = new("Troubleshooting"),
         [PeerCertificateRejected] = new("Troubleshooting"),
         [PortInUse] = new("Troubleshooting"),

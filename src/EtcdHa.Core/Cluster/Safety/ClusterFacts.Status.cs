@@ -312,6 +312,23 @@ internal sealed partial record ClusterFacts
             && (host.MemberId is null ? !host.IsInstalled : host.MemberId != View.Find(member)!.Id);
     }
 
+    /// <summary>
+    /// Returns a member with a DNS name at the address to which an unfinished repair moves it; otherwise null. The member list has only
+    /// the name, so the address comes from the record of most hosts. It must lead to no login.
+    /// </summary>
+    public EtcdMember? ReplacementOf(EtcdMember member)
+    {
+        if (member.DnsName is null || !HasQuorum || View.Find(member) is { IsLearner: false })
+        {
+            return null;
+        }
+
+        string? address = Members.SelectMany(host => host.Operations).OfType<MemberChangeRecord>()
+            .FirstOrDefault(record => record.Action == MemberAction.Repair && record.Member == member.Name && DoubtAbout(record) is null)
+            ?.Address;
+        return address is null || address == member.Address ? null : member.At(address);
+    }
+
     /// <summary>Checks whether a member is down and has data that the running members have lost. Its start would mix both.</summary>
     public bool HoldsLostData(EtcdMember member)
     {

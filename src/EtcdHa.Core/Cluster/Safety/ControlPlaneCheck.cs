@@ -123,6 +123,9 @@ internal sealed record ApiServerAnswers(IReadOnlyList<ApiServerEndpoint> Endpoin
     /// <summary>The names of kubeadm's other certificates that have expired.</summary>
     public IReadOnlyList<string> Expired { get; init; } = [];
 
+    /// <summary>The names in the endpoints of healthy members that do not lead to those members from the API server's host.</summary>
+    public IReadOnlyList<CheckResult> WrongNames { get; init; } = [];
+
     /// <summary>Examined only if the API server does not work.</summary>
     public ApiServerPod Pod { get; init; } = ApiServerPod.Unknown;
 

@@ -245,9 +245,13 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
     }
 
     public override string? WhyNotReady(ClusterFacts facts) => MissingLocks(facts)
-        ?? (ChangesHost ? null : MissingTargets(facts))
+        ?? (ChangesHost ? null : MissingTargets(facts) ?? WrongName(facts))
         ?? WhyNotJoin(facts, Member, Repaired)
         ?? (MemberListRule.Find(facts.Quorum, Member) is null ? null : Unsafe(facts, Removal));
+
+    // The preflight would refuse.
+    private string? WrongName(ClusterFacts facts)
+        => facts.Causes.Has(EtcdFindingId.DnsNameWrong, Member) ? $"{Member.DnsName} must first resolve to {Member.Address}" : null;
 
     // During a rotation, a host that was down can still have the CA of an earlier phase.
     private EtcdHostException? CaRefusal(ClusterFacts facts)

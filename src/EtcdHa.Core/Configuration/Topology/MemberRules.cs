@@ -141,6 +141,11 @@ internal static class MemberRules
     private static string CanonicalAddress(EtcdMember member)
     {
         string text = member.Address ?? "";
+        if (DnsNames.AsHostName(text) is { } name)
+        {
+            throw new EtcdTopologyException(EtcdError.MemberAddressIsName, member.Name, name);
+        }
+
         if (!IpLiteral.TryParse(text, out IPAddress address))
         {
             throw text.Length == 0 ? new EtcdTopologyException(EtcdError.MemberAddressMissing, member.Name)

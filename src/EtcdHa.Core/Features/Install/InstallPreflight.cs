@@ -16,11 +16,23 @@ internal static class InstallPreflight
     /// <param name="anyData">Whether the procedure replaces the hosts' data, so that any data is accepted.</param>
     /// <param name="known">The inspection of the hosts, if the procedure has one.</param>
     /// <param name="pullsImage">Whether the procedure pulls the etcd image itself, so that the hosts need not have it yet.</param>
-    /// <returns>Null if no member is installed, or if the hosts are Kubernetes nodes, which have passed kubeadm's checks.</returns>
+    /// <returns>Null if there is nothing to check. Kubernetes nodes have passed kubeadm's checks, which leave out the DNS names.</returns>
     public static PhaseAction? Of(
         ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<InstallFacts>? known = null, bool pullsImage = false)
-        => request.Members.Count == 0 || request.OnlyManifests ? null
-            : token => CheckHostsAsync(context, request, anyData, known, pullsImage, token);
+    {
+        if (request.Members.Count == 0)
+        {
+            return null;
+        }
+
+        if (!request.OnlyManifests)
+        {
+            return token => CheckHostsAsync(context, request, anyData, known, pullsImage, token);
+        }
+
+        bool hasNames = request.Topology.Members.Any(member => member.DnsName is not null);
+        return hasNames ? token => CheckNamesAsync(context, request, token) : null;
+    }
 
     /// <summary>
     /// Rejects a host whose etcd CA certificate differs from the one in the staging folder. Without this early check, the installation
@@ -47,6 +59,33 @@ internal static class InstallPreflight
             cancellationToken);
     }
 
+    private static async Task CheckNamesAsync(ClusterContext context, PlanRequest request, CancellationToken cancellationToken)
+    {
+        PreflightHost[] hosts = await Task.WhenAll(request.Members.Select(async member =>
+        {
+            HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+            return new PreflightHost(member, session.HostName, request.Target(member).Expected(), session, null);
+        }));
+        CheckOptions options = await WithOtherHostsAsync(new(), context, request, cancellationToken);
+        Report(context, await HostPreflight.RunNamesAsync(request.Topology, hosts, options, cancellationToken));
+    }
+
+    // The command has inspected all hosts by now, so one that is not connected is down.
+    private static async Task<CheckOptions> WithOtherHostsAsync(
+        CheckOptions options, ClusterContext context, PlanRequest request, CancellationToken cancellationToken)
+    {
+        List<(EtcdMember, HostSession)> peers = [];
+        foreach (EtcdMember member in request.Topology.Members.ExceptBy(request.Members.Select(m => m.Name), m => m.Name))
+        {
+            if (context.Hosts.IsConnected(member) && !context.Hosts.IsForeign(member))
+            {
+                peers.Add((member, await context.Hosts.OpenAsync(member, cancellationToken)));
+            }
+        }
+
+        return options with { Peers = peers, FormerMembers = request.FormerMembers };
+    }
+
     private static async Task CheckHostsAsync(
         ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<InstallFacts>? known, bool pullsImage,
         CancellationToken cancellationToken)
@@ -69,13 +108,16 @@ internal static class InstallPreflight
             return request.WithFurtherCas.Contains(member.Name) ? staged with { CaSha256 = null } : staged;
         }
 
+        CheckOptions options = await WithOtherHostsAsync(
+            new(StaleData: request.Settings.StaleData, SkipsExactMeasurements: true) { IsReadOnly = isReadOnly },
+            context, request, cancellationToken);
         Task<IReadOnlyList<EtcdHostCheck>> CheckAsync() => HostPreflight.RunAsync(
             request.Topology,
             [
                 .. checkedHosts.Select(
                     host => host with { Known = known?.First(f => f.Member.Name == host.Member.Name).Answer, Route = context.Route }),
             ],
-            new CheckOptions(StaleData: request.Settings.StaleData, SkipsExactMeasurements: true) { IsReadOnly = isReadOnly },
+            options,
             context.Clock,
             text => context.Events.Progress(null, text),
             cancellationToken);
@@ -107,6 +149,17 @@ internal static class InstallPreflight
         rows = [.. rows.Where(r => r.Check is not (EtcdHostCheckKind.Certificates or EtcdHostCheckKind.Manifest)
             || r.Severity == EtcdCheckSeverity.Error || !request.Kept.ContainsKey(r.Member.Name))];
 
+        Report(context, rows);
+
+        // An operation that replaces data is a recovery. A recovery continues with a warning if the hosts cannot copy backups.
+        if (!anyData && !isReadOnly)
+        {
+            await new BackupSchedule(context).CheckCopyAsync(request.Members, request.Topology.BackupSchedule?.Copy, cancellationToken);
+        }
+    }
+
+    private static void Report(ClusterContext context, IReadOnlyList<EtcdHostCheck> rows)
+    {
         // Problems that the installation fixes need no warning, because the plan shows those fixes.
         foreach (Message warning in Warnings(rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsFixedByInstall)))
         {
@@ -121,12 +174,6 @@ internal static class InstallPreflight
             var error = new EtcdHostException(EtcdError.PreflightFailed, host.Key, why) { Subject = member };
             error.Advice = Message.Join(host.Select(row => row.Advice).Distinct().Append(error.Advice));
             context.Events.HostFailed(member, error);
-        }
-
-        // An operation that replaces data is a recovery. A recovery continues with a warning if the hosts cannot copy backups.
-        if (!anyData && !isReadOnly)
-        {
-            await new BackupSchedule(context).CheckCopyAsync(request.Members, request.Topology.BackupSchedule?.Copy, cancellationToken);
         }
     }
 

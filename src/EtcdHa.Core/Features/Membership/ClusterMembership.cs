@@ -92,7 +92,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     /// <summary>Returns the Test-EtcdHost checks for the member's host.</summary>
     /// <param name="isCleared">Whether the host's existing etcd data will be moved aside before the member is installed.</param>
-    public PhaseAction? Preflight(bool isCleared) => InstallPreflight.Of(context, _request, anyData: isCleared);
+    /// <param name="former">The member before a repair.</param>
+    public PhaseAction? Preflight(bool isCleared, params IReadOnlyList<EtcdMember> former)
+        => InstallPreflight.Of(context, _request with { FormerMembers = former }, anyData: isCleared);
 
     /// <summary>
     /// Requires that the new address belongs to the member's current host. Reports an error for each other host that cannot reach it.

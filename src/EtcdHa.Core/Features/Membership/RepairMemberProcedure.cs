@@ -78,7 +78,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
             .. Finish(joining, joining.Topology, EtcdMembershipStatus.Replaced, NewUrlWarning(state), OldCaKeyWarning(state)),
         ])
         {
-            Preflight = state.IsStarted || state.HasPassedPreflight ? null : joining.Preflight(isCleared: true),
+            Preflight = state.IsStarted || state.HasPassedPreflight ? null : joining.Preflight(isCleared: true, leaving.Member),
             DataLoss = $"none, unless {Member} has data that the other members have lost.",
             Downtime = $"none, unless another member fails before {Member} has joined again.",
             Lock = joining.LockAsync,

@@ -2,13 +2,14 @@ using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
 /// Checks that the hosts can run etcd, before anything is installed. The checks are in Cluster/Checks. Each host runs three
 /// scripts. The first inspects the host and starts a temporary listener on those of etcd's ports that are free. The second tests the
-/// connections to the other hosts, the images and the disk. The third stops the listener.
+/// connections to the other hosts, the DNS names, the images and the disk. The third stops the listener.
 /// </summary>
 internal static class HostPreflight
 {
@@ -25,20 +26,60 @@ internal static class HostPreflight
         EtcdImage.For(topology);
         HostPreflightRun[] runs = [.. hosts.Select(h => new HostPreflightRun(
             h, new(topology, h.Member, h.HostName, h.Expected, options, clock.GetUtcNow()), NewMarker(), clock))];
+        var names = new NamePreflight(topology, [.. hosts.Select(host => host.Member)], options);
+        NameAnswer[] ofPeers;
         try
         {
             progress("inspecting the hosts");
             await Task.WhenAll(runs.Select(e => e.ObserveAsync(cancellationToken)));
             progress("testing connections and disk latency");
+            Task<NameAnswer[]> askingPeers = names.AskPeersAsync(cancellationToken);
             await Task.WhenAll(runs.Select(e => e.ProbeAsync(
-                Ports(e, runs).Select(other => (other.Host.Subject.Member, other.Port)), cancellationToken)));
+                Ports(e, runs).Select(other => (other.Host.Subject.Member, other.Port)), names.All, cancellationToken)));
+            ofPeers = await askingPeers;
         }
         finally
         {
             await Task.WhenAll(runs.Select(e => e.StopListenerAsync(cancellationToken.IsCancellationRequested)));
         }
 
-        return [.. Rows(runs)];
+        return [.. Rows(runs, NameResults(names, runs, ofPeers))];
+    }
+
+    /// <summary>Checks only the DNS names, for hosts that another tool has set up.</summary>
+    /// <param name="hosts">Each must be connected.</param>
+    public static async Task<IReadOnlyList<EtcdHostCheck>> RunNamesAsync(
+        EtcdTopology topology, IReadOnlyList<PreflightHost> hosts, CheckOptions options, CancellationToken cancellationToken)
+    {
+        var names = new NamePreflight(topology, [.. hosts.Select(host => host.Member)], options);
+        Task<NameAnswer[]> askingPeers = names.AskPeersAsync(cancellationToken);
+        NameAnswer[] answers = await Task.WhenAll(
+            hosts.Select(host => NameCheck.QueryAsync(host.Session!, host.Member.Name, names.All, etcd: null, cancellationToken)));
+        NameAnswer[] ofPeers = await askingPeers;
+        return
+        [
+            .. from name in names.All
+               let host = hosts.FirstOrDefault(one => one.Member.Name == name.Member.Name) ?? hosts[0]
+               let subject = new CheckSubject(topology, host.Member, host.HostName, host.Expected, options, default)
+               select Row(subject, names.Evaluate(name, answers, ofPeers)),
+        ];
+    }
+
+    // A name has one result for all hosts. It belongs to the name's member, or to the first host if that member is not checked.
+    private static ILookup<HostPreflightRun, CheckResult> NameResults(NamePreflight names, HostPreflightRun[] runs, NameAnswer[] ofPeers)
+    {
+        HostPreflightRun[] inspected = [.. runs.Where(run => run.Inspection is not null)];
+        NameAnswer[] answers = [.. inspected.Select(run => run.Names)];
+        return names.All.Where(_ => inspected.Length > 0).ToLookup(
+            name => OwnerOf(name) ?? inspected[0], name => names.Evaluate(WithHost(name), answers, ofPeers));
+
+        HostPreflightRun? OwnerOf(NamedEndpoint name) => inspected.FirstOrDefault(run => run.Subject.Member.Name == name.Member.Name);
+
+        NamedEndpoint WithHost(NamedEndpoint name) => OwnerOf(name) is not { } owner ? name : name with
+        {
+            IsListening = owner.IsListening(name.Port) == true,
+            HostAddresses = [.. owner.Inspection!.Of(AddressCheck.Addresses).Select(IpLiteral.Format)],
+        };
     }
 
     private static string NewMarker() => TemporaryListener.MarkerPrefix + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
@@ -47,7 +88,7 @@ internal static class HostPreflight
     private static IEnumerable<(HostPreflightRun Host, int Port)> Ports(HostPreflightRun of, IEnumerable<HostPreflightRun> all)
         => all.Where(e => e != of).SelectMany(e => TemporaryListener.Ports(e.Subject), (e, port) => (e, port));
 
-    private static IEnumerable<EtcdHostCheck> Rows(HostPreflightRun[] runs)
+    private static IEnumerable<EtcdHostCheck> Rows(HostPreflightRun[] runs, ILookup<HostPreflightRun, CheckResult> names)
     {
         IReadOnlyList<CheckResult?> images = ImageCheck.WarnOnDigestMismatch([.. runs.Select(e => e.Image())]);
         HostPreflightRun[] inspected = [.. runs.Where(e => e.Inspection is not null)];
@@ -60,7 +101,7 @@ internal static class HostPreflight
                 {
                     Firewall = other.Host.Firewall,
                 });
-            CheckResult?[] results = [.. host.Evaluate(endpoints), .. clocks.GetValueOrDefault(host, []), image];
+            CheckResult?[] results = [.. host.Evaluate(endpoints), .. names[host], .. clocks.GetValueOrDefault(host, []), image];
             return results.OfType<CheckResult>().OrderByDescending(r => r.Severity).ThenBy(r => r.Check).Select(r => Row(host.Subject, r));
         });
     }

@@ -38,6 +38,8 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
 
     private bool IsReadOnly => subject.Options.IsReadOnly;
 
+    public NameAnswer Names => new(subject.Member.Name, _probe);
+
     public HostAnswer? Inspection { get; private set; }
     public ClockSample? Clock { get; private set; }
 
@@ -78,7 +80,8 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
     }
 
     /// <summary>Tests the connections and the images, and measures the disk latency at the same time.</summary>
-    public async Task ProbeAsync(IEnumerable<(EtcdMember Member, int Port)> endpoints, CancellationToken cancellationToken)
+    public async Task ProbeAsync(
+        IEnumerable<(EtcdMember Member, int Port)> endpoints, IEnumerable<NamedEndpoint> names, CancellationToken cancellationToken)
     {
         if (Inspection is null)
         {
@@ -86,9 +89,10 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
         }
 
         Task<RouteCheck>? route = host.Route is null ? null : RouteCheck.RunAsync(host.Route, subject, cancellationToken);
+        string connections = ReachabilityCheck.Script(endpoints, NameCheck.Script(names, subject.Member.Name));
         Task<RemoteAnswer> probe = RunAsync(
             EtcdHostCheckKind.Reachability, "test connections",
-            [ReachabilityCheck.Script(endpoints), ExitedScript(Inspection), ImageCheck.Script(subject, Inspection)],
+            [connections, ExitedScript(Inspection), ImageCheck.Script(subject, Inspection)],
             ProbeTimeout, cancellationToken);
         if (!subject.Options.SkipDiskLatency && !IsReadOnly)
         {

@@ -45,7 +45,7 @@ internal sealed record RouteCheck(EtcdConnectionException? Failure, string? From
             _ => CheckResult.Warn(
                 Kind, $"could not find out whether this computer can connect to port {port}: "
                     + Failure.Describe(EtcdHealthClient.DefaultCommandTimeout),
-                "Check the load and the firewall of the host, and run Test-EtcdHost again."),
+                "Check the load on the host and the network path to it, and run Test-EtcdHost again."),
         };
         return result with { Target = port };
     }

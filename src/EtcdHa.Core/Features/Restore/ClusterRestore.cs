@@ -469,6 +469,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         => new(topology, members, context.StagingPath, new())
         {
             Kept = state.Manifests,
+            FormerMembers = request.Original?.Members ?? [],
             OnlyManifests = state.IsInPlace,
             WithFurtherCas = state.IsInPlace ? [] : state.Ca.MembersWithFurtherCas(state, context.Topology.Members.Count),
         };

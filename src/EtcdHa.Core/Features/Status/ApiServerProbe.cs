@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
@@ -37,6 +38,7 @@ internal sealed class ApiServerProbe(
         }
 
         var poll = new Poll(clock, Limits.SlowMember, TimeSpan.FromSeconds(2));
+        Task<CheckResult[]> wrongNames = WrongNamesAsync(endpoints, cancellationToken);
         ApiServerAnswers answers = await QueryAsync(new(endpoints), cancellationToken);
         if (answers.Works != true || !answers.UsesCluster)
         {
@@ -52,10 +54,31 @@ internal sealed class ApiServerProbe(
 
         answers = answers with
         {
+            WrongNames = await wrongNames,
             EtcdRevision = await RevisionAsync(answers.CacheRevision, cancellationToken),
             OutdatedEndpoints = await OutdatedEndpointsAsync(answers, cancellationToken),
         };
         return answers is { Works: false } or { EndpointError: not null } ? await WithEvidenceAsync(answers, cancellationToken) : answers;
+    }
+
+    // An API server works while one endpoint does, so only the lookup shows that it has lost the others.
+    private async Task<CheckResult[]> WrongNamesAsync(ApiServerEndpoint[] endpoints, CancellationToken cancellationToken)
+    {
+        NamedEndpoint[] names =
+        [
+            .. from endpoint in endpoints
+               where endpoint.Member is { } member && facts.IsHealthy(member) && endpoint.Url == member.ClientUrl(Topology)
+               let name = NamedEndpoint.OfClients(Topology, endpoint.Member!)
+               where name is not null
+               select name with { IsListening = true },
+        ];
+        if (names.Length == 0)
+        {
+            return [];
+        }
+
+        NameAnswer answer = await NameCheck.QueryAsync(_session, host.Host, names, etcd: null, cancellationToken);
+        return [.. names.Select(name => NameCheck.Evaluate(name, [answer])).Where(result => result.Severity == EtcdCheckSeverity.Error)];
     }
 
     private async Task<ApiServerAnswers> QueryAsync(ApiServerAnswers answers, CancellationToken cancellationToken)

@@ -73,7 +73,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
                 m.IsLearner ? "learner" : IsFine(m) ? m.Health?.Role ?? "" : "", m.Health?.Version ?? "",
             ]),
             .. quorum.Topology.Members.Where(m => quorum.Members.All(listed => listed.Member?.Name != m.Name))
-                .Select(m => (string[])["x", m.Name, m.Address, StatusSummary.HealthOf(null, m, _facts), "", ""]),
+                .Select(m => (string[])["x", m.Name, AddressOf(m), StatusSummary.HealthOf(null, m, _facts), "", ""]),
         ];
         return Columns(rows).Select(line => (Message)$"  {line}");
 
@@ -206,7 +206,9 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
         _ => [Message.Join(items.Select(item => item.Labeled("-", 2))).Labeled(label, LabelWidth)],
     };
 
-    private static string AddressOf(EtcdQuorumMember entry, EtcdQuorum quorum)
+    private string AddressOf(EtcdMember member) => (_facts?.ReplacementOf(member) ?? member).Address;
+
+    private string AddressOf(EtcdQuorumMember entry, EtcdQuorum quorum)
     {
         if (entry.Member is not { } member)
         {
@@ -214,7 +216,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
         }
 
         bool matchesTopology = entry.PeerUrls.Count == 0 || MemberListRule.Find(quorum, member) == entry;
-        return matchesTopology ? member.Address : string.Join(", ", entry.PeerUrls);
+        return matchesTopology ? AddressOf(member) : string.Join(", ", entry.PeerUrls);
     }
 
     private static IEnumerable<string[]> Figures(EtcdClusterStatus cluster)

@@ -1,6 +1,7 @@
 using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
@@ -48,8 +49,9 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     public string Name { get; set; } = "";
 
     /// <summary>
-    /// The IPv4 or IPv6 address that other members and clients use to reach the host. etcd listens only on IP addresses; for a DNS name,
-    /// use -DnsName. A loopback address is valid only if all members have one, for a demonstration without hosts.
+    /// The IPv4 or IPv6 address that other members and clients use to reach the host. A DNS name is looked up once, on this computer, and
+    /// becomes the default of -DnsName and -SshTarget. A loopback address is valid only if all members have one, for a demonstration
+    /// without hosts.
     /// </summary>
     [Parameter(Mandatory = true, Position = 1, ValueFromPipelineByPropertyName = true)]
     [Alias("IPAddress", "HostAddress", "IP")]
@@ -57,8 +59,8 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     public string Address { get; set; } = "";
 
     /// <summary>
-    /// The DNS name to use in the member's advertised URLs, in etcd's initial-cluster argument, and in the member's certificates. Peers,
-    /// clients and the workstation must be able to resolve the name. By default, the member's IP address is used instead.
+    /// The DNS name to use in the member's advertised URLs, in etcd's initial-cluster argument, and in the member's certificates. Peers
+    /// and clients must be able to resolve the name. By default, the member's IP address is used instead.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "the address")]
     public string? DnsName { get; set; }
@@ -139,7 +141,7 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
             ExtraArgs = ExtraArgs ?? [],
             ExtraEnvs = ExtraEnvs ?? [],
         };
-        this.Require(Name, () => WriteObject(TopologyRules.ValidateMember(WithLogin(member))));
+        this.Require(Name, () => WriteObject(TopologyRules.ValidateMember(WithLogin(MemberAddresses.Resolve(member)))));
     }
 
     /// <summary>Returns a warning about the columns of a row that belong to no parameter; null if there are none.</summary>

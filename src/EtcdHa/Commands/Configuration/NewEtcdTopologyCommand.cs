@@ -6,6 +6,7 @@ using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -49,7 +50,8 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     /// <summary>
     /// The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an
     /// object from New-EtcdMember, or as a hashtable or CSV row of New-EtcdMember parameters. The first member's host gets the CA's private
-    /// key, unless you use -CaKeyHost or -ExcludeCaKey.
+    /// key, unless you use -CaKeyHost or -ExcludeCaKey. If the address is a DNS name, as in infra0=etcd0.example.com, the member's URLs get
+    /// the name, and etcd listens on the IP address that this computer finds for it.
     /// </summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true), ValidateNotNull]
     [MemberRows]
@@ -360,7 +362,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
         return new EtcdTopology
         {
             Name = Name,
-            Members = _members.ToArray(),
+            Members = MemberAddresses.Resolve(_members),
             KubernetesVersion = KubernetesVersion ?? KubernetesReleases.NewestVersion,
             KubeadmApiVersion = KubeadmApiVersion,
             ImageRepository = ImageRepository,

@@ -1,6 +1,7 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Commands;
@@ -42,7 +43,7 @@ public sealed class UnlockEtcdHostCommand : ClusterCommand
     private protected override string TargetOf(MemberWork work) => $"{work.Member.Name} ({Targets.Resolve(work.Member, work.Topology)})";
 
     private protected override IEnumerable<EtcdMember> UnlistedMembers(EtcdTopology topology)
-        => (NewMember ?? []).Select(TopologyRules.ValidateMemberOnHost)
+        => MemberAddresses.Resolve(NewMember ?? []).Select(TopologyRules.ValidateMemberOnHost)
             .ExceptBy(topology.Members.Select(m => m.Address), m => m.Address);
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Auxiliary, members);

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Membership;
 using static EtcdHa.Commands.ParameterSets;
 
@@ -86,11 +87,12 @@ public sealed class AddEtcdMemberCommand : ProcedureCommand
 
     private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
-        => new AddMemberRequest(members, TopologyRules.ValidateMemberOnHost(NewMember));
+    private EtcdMember Added => field ??= TopologyRules.ValidateMemberOnHost(MemberAddresses.Resolve(NewMember));
+
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new AddMemberRequest(members, Added);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new AddMemberProcedure(context, TopologyRules.ValidateMemberOnHost(NewMember))
+        => new AddMemberProcedure(context, Added)
         {
             Install = new() { StaleData = StaleData },
             CatchUpTimeout = CatchUpTimeout,

@@ -22,8 +22,8 @@ namespace EtcdHa.Commands;
 /// folder.</para>
 /// <para>With -Address, the cmdlet moves the member to a replacement host. The member then needs new certificates, so the CA's private key
 /// must be available. If the old host is reachable, the cmdlet uninstalls the member from that host, as Remove-EtcdMember does. The member
-/// keeps its name and its etcd arguments. If the member has a DNS name, it keeps that name too, and the name must resolve to the new
-/// host.</para>
+/// keeps its name and its etcd arguments. If the member has a DNS name, it keeps that name too, and the cmdlet refuses unless the
+/// other members resolve the name to the new host.</para>
 /// <para>After you move a member with -Address, run Update-EtcdExternalConfig to update the etcd endpoints of the API servers. The updated
 /// topology is in the Topology property of the object that this cmdlet returns.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the

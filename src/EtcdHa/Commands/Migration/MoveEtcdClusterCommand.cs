@@ -4,6 +4,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Migration;
 
 namespace EtcdHa.Commands;
@@ -90,6 +91,8 @@ public sealed class MoveEtcdClusterCommand : ProcedureCommand
     /// <summary>Hides -ClusterThrottleLimit, because every cluster would use the hosts in -NewMember.</summary>
     public override int ClusterThrottleLimit { get; set; } = 1;
 
+    private EtcdMember[] Resolved => field ??= MemberAddresses.Resolve(NewMember);
+
     private protected override IEnumerable<string?> NamedHosts => NewMember.Select(member => member.SshTargetOrDefault().HostName);
 
     private protected override string Activity => "Migrating the cluster";
@@ -103,14 +106,14 @@ public sealed class MoveEtcdClusterCommand : ProcedureCommand
             throw new EtcdClusterException(EtcdError.MigrationNotNeeded, topology) { Subject = topology };
         }
 
-        MigrationTopologies.Of(topology, NewMember);
+        MigrationTopologies.Of(topology, Resolved);
     }
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Migrate, members);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => Undo
-        ? new UndoMigrationProcedure(context, NewMember) { KnownClients = KnownClient }
-        : new MigrationProcedure(context, NewMember)
+        ? new UndoMigrationProcedure(context, Resolved) { KnownClients = KnownClient }
+        : new MigrationProcedure(context, Resolved)
         {
             KeepsOldMembers = KeepOldMembers,
             KnownClients = KnownClient,

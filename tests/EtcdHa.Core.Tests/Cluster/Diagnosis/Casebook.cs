@@ -200,7 +200,7 @@ internal static class Casebook
         ["upkeep: the backups fail"] = FailingBackups,
         ["upkeep: authentication is enabled"] = () => Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Unknown),
     }.Concat(KubernetesCases.All).Concat(ApiServerCases.All).Concat(SalvageCases.All).Concat(CauseCases.All).Concat(HazardCases.All)
-        .ToDictionary();
+        .Concat(NameCases.All).ToDictionary();
 
     public static ClusterFacts External(params ModelHost[] hosts) => ModelFacts.Of(new(hosts));
 

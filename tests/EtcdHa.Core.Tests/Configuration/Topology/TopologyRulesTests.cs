@@ -69,7 +69,7 @@ public sealed class TopologyRulesTests
         Assert.Equal(name, TopologyRules.ValidateMember(new(name, "10.0.0.6")).Name);
 
     [Theory]
-    [InlineData("etcd0.example.com", "MemberAddressInvalid")]
+    [InlineData("etcd0.example.com", "MemberAddressIsName")]
     [InlineData("10.0.0.06", "MemberAddressInvalid")]
     [InlineData("10.6", "MemberAddressInvalid")]
     [InlineData("0x0a000006", "MemberAddressInvalid")]
@@ -113,11 +113,11 @@ public sealed class TopologyRulesTests
     }
 
     [Fact]
-    public void A_DNS_name_given_as_an_address_is_refused_with_a_hint_about_ServerCertSan()
+    public void A_DNS_name_given_as_an_address_is_refused_with_a_hint_about_dnsName()
     {
-        EtcdTopologyException error = RefusedMember(new("infra0", "etcd0.example.com"), "MemberAddressInvalid");
+        EtcdTopologyException error = RefusedMember(new("infra0", "etcd0.example.com"), "MemberAddressIsName");
 
-        Assert.Contains("ServerCertSan", error.RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains("dnsName: etcd0.example.com", error.RecommendedAction, StringComparison.Ordinal);
         Wording.Approve(error.RecommendedAction);
     }
 

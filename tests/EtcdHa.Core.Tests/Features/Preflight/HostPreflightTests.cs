@@ -30,6 +30,7 @@ public sealed class HostPreflightTests : PreflightTest
         Assert.Equal(
             Enum.GetValues<EtcdHostCheckKind>().Except(
                 [
+                    EtcdHostCheckKind.DnsName,
                     EtcdHostCheckKind.Reachability,
                     EtcdHostCheckKind.Route,
                     EtcdHostCheckKind.KubeletVersion,

@@ -17,7 +17,8 @@ public sealed class BadInputTests : CommandTest
     [InlineData("infra0 ::1 -SshTarget 10.0.0.6", "MemberAddressLoopback", "::1")]
     [InlineData("infra0 0.0.0.0", "MemberAddressUnspecified", "0.0.0.0")]
     [InlineData("infra0 '::'", "MemberAddressUnspecified", "::")]
-    [InlineData("infra0 infra0.example.com", "MemberAddressInvalid", "infra0.example.com")]
+    [InlineData("infra0 10.0.0.06", "MemberAddressInvalid", "10.0.0.06")]
+    [InlineData("infra0 localhost", "MemberAddressUnresolved", "localhost")]
     [InlineData("infra0 10.0.0.6 -ClientPort 70000", "PortInvalid", "70000")]
     [InlineData("infra0 10.0.0.6 -ServerCertSans 'not a name'", "SanInvalid", "not a name")]
     public void An_invalid_member_is_refused(string arguments, string errorId, string named) =>
