@@ -63,7 +63,7 @@ internal static class CaKeyPlacement
     }
 
     private static string DefaultHost(EtcdTopology topology, string stagingPath)
-        => new StagingFolder(stagingPath).HasExternalCa(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
+        => topology.Members.Any(new StagingFolder(stagingPath).HasExternalCa) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
 
     // A CA certificate shows an earlier installation only on the first member's host. Copy-EtcdMemberFiles -Member may have copied it to
     // the other hosts before etcd was ever installed.

@@ -15,8 +15,8 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
 
     public override async Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
     {
-        bool choosesCaKeyHost = component.Kind == EtcdComponent.Files && CaKeyPlacement.MayChoose(request.Topology)
-            && request.Members.Contains(request.Topology.Members[0]);
+        // The first copy decides, whichever member it is for. Once that member runs, the cluster no longer looks new.
+        bool choosesCaKeyHost = component.Kind == EtcdComponent.Files && CaKeyPlacement.MayChoose(request.Topology);
         ConcurrentQueue<Failure> leftOut = [];
         PlanningResult? planned = Context.Settings.IsDryRun ? null : await InspectAsync(choosesCaKeyHost, leftOut, cancellationToken);
         var installer = new Installer(Context, () => planned?.Request ?? request) { Planned = planned, Only = component };

@@ -60,7 +60,11 @@ internal sealed class InstallPlanner(ClusterContext context)
         long observedAt = context.Clock.GetTimestamp();
         if (Only is null && CaKeyPlacement.MayChoose(request.Topology))
         {
-            request = request with { Topology = CaKeyPlacement.Choose(request.Topology, request.StagingPath, allFacts) };
+            // With -Member, only the guard has inspected the other hosts.
+            EtcdTopology chosen = request.Members.Count < request.Topology.Members.Count && context.Guard is { } guard
+                ? CaKeyPlacement.Choose(request.Topology, request.StagingPath, guard.Facts, context.Events.Warning)
+                : CaKeyPlacement.Choose(request.Topology, request.StagingPath, allFacts);
+            request = request with { Topology = chosen };
             if (request.Topology.CaKeyHost is not null)
             {
                 staged = InspectStaging(request, now);

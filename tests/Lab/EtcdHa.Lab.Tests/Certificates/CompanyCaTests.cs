@@ -39,6 +39,19 @@ public sealed class CompanyCaTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void The_first_host_gets_the_CA_key_even_if_another_member_is_copied_and_started_first()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var folder = OperatorFolder.Create(clusters.Reset());
+        folder.Succeed("T | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
+
+        folder.Succeed($"T | Copy-EtcdMemberFiles -Member {hosts[1].Name} | Install-EtcdStaticPod");
+        folder.Succeed($"T | Copy-EtcdMemberFiles -Member {hosts[0].Name}, {hosts[2].Name}");
+
+        Assert.Equal([true, false, false], hosts.Select(host => host.TryRoot($"test -f {Pki}/ca.key").ExitCode == 0));
+    }
+
+    [LabFact]
     public void A_chain_that_was_staged_by_hand_causes_a_warning_and_a_rotation_removes_it()
     {
         using var folder = OperatorFolder.Create(clusters.Reset());
