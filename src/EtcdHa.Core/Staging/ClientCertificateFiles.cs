@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Pki;
 
@@ -9,7 +8,7 @@ internal static class ClientCertificateFiles
 {
     /// <exception cref="EtcdCertificateException">A file does not exist (<c>ClientCertificateMissing</c>), cannot be read
     /// (<c>ClientCertificateUnreadable</c>), or has unusable content.</exception>
-    public static EtcdClientCredentials Read(string caPath, string certificatePath, string keyPath)
+    public static EtcdClientCredentials Read(string caPath, string certificatePath, string keyPath, OperatorFiles? files = null)
     {
         string? missing = new[] { caPath, certificatePath, keyPath }.FirstOrDefault(p => !File.Exists(p));
         if (missing is not null)
@@ -17,26 +16,23 @@ internal static class ClientCertificateFiles
             throw new EtcdCertificateException(EtcdError.ClientCertificateMissing, missing);
         }
 
-        byte[] key = Open(keyPath, File.ReadAllBytes);
-        try
-        {
-            return EtcdClientCredentials.Of(Open(caPath, File.ReadAllText), Open(certificatePath, File.ReadAllText), key);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(key);
-        }
+        files ??= new();
+        using PkiFile ca = files.Parse(Open(caPath), caPath);
+        using PkiFile client = files.Parse(Open(certificatePath), certificatePath);
+        using PkiFile key = files.Parse(Open(keyPath), keyPath);
+        string chain = string.Concat(client.Lowest().Union(client.Certificates));
+        return EtcdClientCredentials.Of(string.Concat(ca.Certificates), chain, key.Keys.Count > 0 ? key.Keys[0] : []);
     }
 
     /// <summary>
     /// Reads a member's healthcheck-client or apiserver-etcd-client credentials. A null path means the file in the staging folder. If the
     /// healthcheck-client key is missing but the CA key is staged, a temporary certificate is issued. That is never done for the API
-    /// server's certificate, because the caller wants to test exactly that one.
+    /// server's certificate, because the caller wants to test exactly that one. A named certificate file may have the key too.
     /// </summary>
-    /// <exception cref="EtcdCertificateException">See <see cref="Read(string, string, string)"/>.</exception>
+    /// <exception cref="EtcdCertificateException">See <see cref="Read(string, string, string, OperatorFiles)"/>.</exception>
     public static EtcdClientCredentials Read(
         string stagingPath, EtcdTopology topology, EtcdMember member, EtcdClientIdentity client,
-        string? caPath = null, string? certificatePath = null, string? keyPath = null)
+        string? caPath = null, string? certificatePath = null, string? keyPath = null, OperatorFiles? files = null)
     {
         var staging = new StagingFolder(stagingPath);
         string name = client == EtcdClientIdentity.ApiServer
@@ -48,10 +44,17 @@ internal static class ClientCertificateFiles
             return temporary;
         }
 
+        if (keyPath is null && File.Exists(certificatePath))
+        {
+            using PkiFile named = (files ?? new()).Parse(Open(certificatePath), certificatePath);
+            keyPath = named.Keys.Count > 0 ? certificatePath : null;
+        }
+
         return Read(
             caPath ?? staging.CaCertificatePath,
             certificatePath ?? staging.CertificatePath(member, name),
-            keyPath ?? staging.KeyPath(member, name));
+            keyPath ?? staging.KeyPath(member, name),
+            files);
     }
 
     /// <summary>Issues a temporary client certificate in memory. Returns null if the CA key is not in the staging folder.</summary>
@@ -75,11 +78,11 @@ internal static class ClientCertificateFiles
         return EtcdClientCredentials.Of(trustPem, made.Pem, made.KeyPem.Span);
     }
 
-    private static T Open<T>(string path, Func<string, T> read)
+    private static byte[] Open(string path)
     {
         try
         {
-            return read(path);
+            return File.ReadAllBytes(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

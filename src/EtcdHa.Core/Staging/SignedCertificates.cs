@@ -1,4 +1,3 @@
-using System.Text;
 using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
@@ -8,6 +7,12 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
 {
     private readonly StagingFiles _files = folder.Files;
     private readonly List<string> _warnings = [];
+    private readonly List<CertificateDocument> _leftOut = [];
+
+    public OperatorFiles Files { get; init; } = new();
+
+    /// <summary>The CAs in the imported file that the cluster does not trust.</summary>
+    public IEnumerable<CertificateDocument> LeftOut => _leftOut;
 
     /// <summary>Warnings about imported certificates that have SANs or key usages that their signing request did not ask for.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
@@ -16,7 +21,8 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     /// Stages each certificate for the request that has the same public key. CA certificates are skipped. The whole file is checked before
     /// anything is written.
     /// </summary>
-    /// <param name="members">The members whose certificates are imported. Certificates of other members are skipped.</param>
+    /// <param name="members">The members whose certificates are imported. They replace the topology's members of the same names.
+    /// Certificates of other members are skipped.</param>
     /// <param name="force">Whether to replace an existing valid certificate. An invalid certificate is always replaced.</param>
     /// <exception cref="EtcdCertificateException"><c>CertificateFileUnreadable</c> or <c>CertificateFileInvalid</c>: the file cannot be
     /// read or parsed. <c>CertificateRequestNotFound</c>: no signing request has the certificate's public key. <c>CertificateRejected</c>:
@@ -40,15 +46,19 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     private (string Pem, Request Request)[] Accepted(
         string ca, IReadOnlyCollection<EtcdMember> members, bool force, Dictionary<string, string> planned)
     {
-        string text = Encoding.UTF8.GetString(StagedCa.ReadImportFile(path));
-        string[] all = [.. Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))];
+        using PkiFile file = Files.Read(path);
+        string[] all = [.. file.Certificates];
         if (all.Length == 0)
         {
-            throw new EtcdCertificateException(EtcdError.CertificateFileInvalid, path, "no certificate in PEM form");
+            throw new EtcdCertificateException(EtcdError.CertificateFileInvalid, path, "the file has no certificate");
         }
 
-        Request[] requests = [.. topology.Members.SelectMany(m => KubeadmCertificates.LeavesOf(topology, m)
-            .Select(p => new Request(m, p, folder.ReadPublicKey(folder.KeyPath(m, p.Name)))))];
+        Request[] requests =
+        [
+            .. from member in members.UnionBy(topology.Members, m => m.Name)
+               from profile in KubeadmCertificates.LeavesOf(topology, member)
+               select new Request(member, profile, folder.ReadPublicKey(folder.KeyPath(member, profile.Name))),
+        ];
         var signed = all.Select(pem =>
             (Pem: pem, Request: Array.Find(requests, r => r.Key is not null && CertificateChecks.IsKeyOf(pem, r.Key)))).ToArray();
         foreach ((string pem, Request? request) in signed)
@@ -126,6 +136,11 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         {
             throw new EtcdCertificateException(
                 EtcdError.CertificateFileInvalid, path, $"it has the CA certificate '{certificate.Subject}', and {first}");
+        }
+
+        if (!isTrusted)
+        {
+            _leftOut.Add(certificate);
         }
     }
 

@@ -1,6 +1,4 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 
@@ -78,17 +76,11 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
     /// <summary>Returns the error <c>CaKeyMissing</c>.</summary>
     /// <param name="owner">The member, host or cluster that needs the certificates.</param>
-    public EtcdCertificateException KeyMissing(EtcdTopology topology, object owner, IEnumerable<string> names)
+    /// <param name="members">The members for which an external CA would have to sign certificates.</param>
+    public EtcdCertificateException KeyMissing(
+        EtcdTopology topology, object owner, IEnumerable<string> names, IReadOnlyList<EtcdMember> members)
     {
-        // A refresh of the operator's topology would overwrite the edits that the certificates are needed for.
-        CommandLine download = _files.Exists(folder.TopologyPath)
-            ? CommandText.RefreshPipeline(folder.TopologyPath, folder.Path)
-            : CommandText.Refresh(topology, folder.Path);
-        string ifLost = topology.ClusterId is null ? "" : " If no copy of the key is left, run Update-EtcdCertificateAuthority.";
-
-        // No import downloads the keys of an unfinished CA rotation.
-        bool isCurrent = name == KubeadmCertificates.CaName;
-        Message hint = isCurrent ? $"{ifLost} If a host has the key, download it with:" + download.Append("-IncludeCaKey") : "";
+        Message hint = name == KubeadmCertificates.CaName ? OtherSources(topology, members) : RotationHint(topology);
         return new(EtcdError.CaKeyMissing, _keyPath, owner, string.Join(", ", names), hint);
     }
 
@@ -100,32 +92,21 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     public EtcdCertificateAuthority? Find(DateTimeOffset now) => folder.HasCertificates ? Read(now) : null;
 
     /// <summary>Imports an existing CA. The key is written in kubeadm's format.</summary>
-    /// <param name="certificatePath">A PEM file. Only the certificate that matches the key is trusted, or else the lowest of the chain.
-    /// </param>
-    /// <param name="keyPath">An unencrypted RSA or ECDSA key in PEM format; null to keep the key out of the staging folder.</param>
-    /// <param name="force">Whether to replace a different CA. Its key is deleted if <paramref name="keyPath"/> is null.</param>
+    /// <param name="supplied">Without a key, the CA is external.</param>
+    /// <param name="force">Whether to replace a different CA. Its key is deleted if <paramref name="supplied"/> has none.</param>
     /// <param name="isInUse">Whether the file is a cluster's own CA file. All its CAs stay trusted.</param>
-    /// <exception cref="EtcdCertificateException">The certificate is not a valid CA, or the file cannot be read
-    /// (<c>CertificateFileUnreadable</c>), or several certificates could be the CA (<c>CaAmbiguous</c>), or the staging folder already has
-    /// a different CA (<c>CaAlreadyExists</c>).</exception>
-    public EtcdCertificateAuthority Import(string certificatePath, string? keyPath, DateTimeOffset now, bool force, bool isInUse = false)
-        => Import(certificatePath, keyPath is null ? null : ReadImportFile(keyPath), keyPath, now, force, isInUse);
-
-    /// <summary>Imports an existing CA whose key is in memory.</summary>
-    /// <param name="keyPem">Is overwritten with zeros.</param>
-    /// <param name="keySource">How errors refer to the key.</param>
-    public EtcdCertificateAuthority Import(
-        string certificatePath, byte[]? keyPem, string? keySource, DateTimeOffset now, bool force, bool isInUse = false)
+    /// <exception cref="EtcdCertificateException">The certificate is not a valid CA, or several certificates could be the CA
+    /// (<c>CaAmbiguous</c>), or the staging folder already has a different CA (<c>CaAlreadyExists</c>).</exception>
+    public EtcdCertificateAuthority Import(SuppliedCa supplied, DateTimeOffset now, bool force, bool isInUse = false)
     {
-        using PrivateKey? key = StagingFolder.ParseKey(keyPem, out CertificateKey? publicHalf);
+        PrivateKey? key = supplied.Key;
         string? oldCertificate = _files.ReadText(_certificatePath);
-        string file = ReadCertificates(certificatePath, publicHalf);
-        string certificates = isInUse ? file : ChooseCa(file, certificatePath, keySource, publicHalf, oldCertificate);
+        string certificates = isInUse ? string.Concat(supplied.Certificates) : supplied.Choose(oldCertificate);
 
         // The key of an existing cluster's CA must remain importable, because it is needed to replace that CA.
         bool isStaged = Pem.Certificates(certificates)
             .All(der => Pem.Certificates(oldCertificate ?? "").Any(staged => staged.SequenceEqual(der)));
-        Refuse(CertificateChecks.CheckCa(certificates, publicHalf, now, isInUse || isStaged), certificatePath, keySource);
+        supplied.RequireValid(certificates, now, isInUse || isStaged);
 
         using PrivateKey? oldKey = folder.ReadKey(_keyPath, out CertificateKey? oldPublicHalf);
         CertificateDocument imported = CertificateDocument.TryRead(certificates, out _)!;
@@ -135,7 +116,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             => oldCertificate is not null && CertificateDocument.TryRead(oldCertificate, out _)?.Sha256 != imported.Sha256;
         if ((hasOtherKey || HasOtherCertificate()) && !force)
         {
-            throw new EtcdCertificateException(EtcdError.CaAlreadyExists, _certificatePath, certificatePath);
+            throw new EtcdCertificateException(EtcdError.CaAlreadyExists, _certificatePath, supplied.Path);
         }
 
         // The clients of an existing cluster may depend on any CA that it trusts.
@@ -154,20 +135,15 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
         if (!isInUse)
         {
-            _importWarnings.AddRange(WarningsAbout(certificatePath, file, certificates, isNew: !isStaged || certificateChanged));
+            _importWarnings.AddRange(supplied.Warnings(certificates, isNew: !isStaged || certificateChanged));
+            CertificateDocument[] further = [.. CertificateDocument.ReadAll(certificates).Skip(1).OfType<CertificateDocument>()];
+            if (further.Length > 0 && new StagedRotation(folder).CurrentPhase is null)
+            {
+                _importWarnings.Add(FurtherCaWarning(further, HasCluster()));
+            }
         }
 
         return Describe(new Pair(certificates, keepOldKey || key is not null), status);
-    }
-
-    /// <summary>Validates the files of a cluster's own CA for an import without writing anything.</summary>
-    /// <returns>The certificates, in PEM format.</returns>
-    public static string RequireImportable(string certificatePath, string keyPath, DateTimeOffset now)
-    {
-        using PrivateKey? key = StagingFolder.ParseKey(ReadImportFile(keyPath), out CertificateKey? publicHalf);
-        string certificates = ReadCertificates(certificatePath, publicHalf);
-        Refuse(CertificateChecks.CheckCa(certificates, publicHalf, now, isInUse: true), certificatePath, keyPath);
-        return certificates;
     }
 
     /// <summary>Loads the CA for signing. Returns null if the CA key is not in the staging folder.</summary>
@@ -237,146 +213,38 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         }
     }
 
-    internal static byte[] ReadImportFile(string path)
+    private Message OtherSources(EtcdTopology topology, IReadOnlyList<EtcdMember> members)
     {
-        try
-        {
-            // Some editors add a byte order mark, and the > operator of Windows PowerShell writes UTF-16. Both break the PEM parser.
-            byte[] bytes = File.ReadAllBytes(path);
-            if (bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble))
-            {
-                bytes.AsSpan(0, Encoding.UTF8.Preamble.Length).Fill((byte)'\n');
-            }
-
-            Encoding? wide = bytes switch
-            {
-                [0xFF, 0xFE, ..] => Encoding.Unicode,
-                [0xFE, 0xFF, ..] => Encoding.BigEndianUnicode,
-                _ => null,
-            };
-            RequirePem(path, bytes);
-            if (wide is null)
-            {
-                return bytes;
-            }
-
-            byte[] text = Encoding.Convert(wide, Encoding.UTF8, bytes, 2, bytes.Length - 2);
-            CryptographicOperations.ZeroMemory(bytes);
-            return text;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new EtcdCertificateException(e, EtcdError.CertificateFileUnreadable, path, e.Message);
-        }
+        // A refresh of the operator's topology would overwrite the edits that the certificates are needed for.
+        CommandLine download = _files.Exists(folder.TopologyPath)
+            ? CommandText.RefreshPipeline(folder.TopologyPath, folder.Path)
+            : CommandText.Refresh(topology, folder.Path);
+        string ifLost = topology.ClusterId is null ? "" : "If nobody has the key, replace the CA: see Get-Help about_EtcdHa_RotateCa. ";
+        return "If the key is in a vault or in a .pfx file, import it with Import-EtcdCertificateAuthority. "
+            + $"{ifLost}If a host has the key, download it with:" + download.Append("-IncludeCaKey")
+            + SigningAdvice.For(folder, topology, members);
     }
 
-    private static string ReadCertificates(string path, CertificateKey? key)
-        => SignerFirst(Encoding.UTF8.GetString(ReadImportFile(path)), pem => key is not null && CertificateChecks.IsKeyOf(pem, key));
+    // No import downloads the keys of an unfinished CA rotation.
+    private Message RotationHint(EtcdTopology topology)
+    {
+        CommandLine rotate = CommandText.WithStaging(topology, folder.Path, "Update-EtcdCertificateAuthority");
+        return name == StagedRotation.Old
+            ? "Without that key, the CA rotation cannot be rolled back. Finish it instead:" + rotate
+            : "Without that key, the CA rotation cannot be finished. Roll it back instead:" + rotate.Append("-Undo");
+    }
 
     private static string SignerFirst(string text, Func<string, bool> isSigner)
         => string.Concat(Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der)).OrderByDescending(isSigner));
 
-    // Returns the one certificate to trust. If the file has none, it is returned as it is, so that the checks report the reason.
-    private static string ChooseCa(string file, string path, string? keySource, CertificateKey? key, string? staged)
-    {
-        Dictionary<CertificateDocument, string> pems = [];
-        foreach (string pem in Pem.Certificates(file).Select(der => Pem.Write(Pem.Certificate, der)).Distinct())
-        {
-            if (CertificateDocument.TryRead(pem, out string? problem) is { } certificate)
-            {
-                pems[certificate] = pem;
-            }
-            else if (key is null)
-            {
-                // The damaged certificate may be the lowest.
-                Refuse([new(EtcdError.CertificateUnreadable, problem!)], path, keySource);
-            }
-        }
-
-        CertificateDocument[] candidates = TrustedCas.Candidates([.. pems.Keys], key);
-        if (candidates.Length <= 1)
-        {
-            return candidates.Length == 0 ? file : pems[candidates[0]];
-        }
-
-        // The key of the staged CA must remain importable, even if the cluster trusts two certificates for it.
-        string? signer = CertificateDocument.TryRead(staged ?? "", out _)?.Sha256;
-        if (key is not null && Array.Find(candidates, candidate => candidate.Sha256 == signer) is { } known)
-        {
-            return pems[known];
-        }
-
-        throw new EtcdCertificateException(EtcdError.CaAmbiguous, path, TrustedCas.List(candidates));
-    }
-
     private bool HasCluster() => TopologyStore.FindStaged(folder.Path) is { } topology && IsInUse(topology);
-
-    private IEnumerable<string> WarningsAbout(string path, string file, string staged, bool isNew)
-    {
-        CertificateDocument[] trusted = [.. CertificateDocument.ReadAll(staged).OfType<CertificateDocument>()];
-        CertificateDocument[] leftOut =
-            [.. CertificateDocument.ReadAll(file).OfType<CertificateDocument>().ExceptBy(trusted.Select(ca => ca.Sha256), ca => ca.Sha256)];
-        if (leftOut.Length > 0)
-        {
-            yield return $"These certificates in {path} were left out, because etcd would accept their clients too: "
-                + $"{TrustedCas.List(leftOut)}.";
-        }
-
-        if (isNew || leftOut.Length > 0)
-        {
-            yield return $"{TrustedCas.Access(trusted.Take(1))} Use a CA that signs only for this cluster, such as a subordinate CA.";
-        }
-
-        if (new StagedRotation(folder).CurrentPhase is null && trusted.Length > 1)
-        {
-            yield return FurtherCaWarning(trusted[1..], HasCluster());
-        }
-    }
 
     private string FurtherCaWarning(CertificateDocument[] further, bool hasCluster)
         => $"{_certificatePath} has further CAs. {TrustedCas.Access(further)} " + (hasCluster
             ? "They were kept, because clients may depend on them. See Get-Help about_EtcdHa_TrustedCas."
             : "To trust only one CA, import that file with Import-EtcdCertificateAuthority -ReplaceCa.");
 
-    private static void RequirePem(string path, byte[] bytes)
-    {
-        // A DER file always starts with the byte 0x30. PKCS#7 needs its own check, because Windows can export it as text with the PEM label
-        // of an ordinary certificate.
-        X509ContentType type = TypeOf(bytes);
-        bool isBinary = bytes is [0x30, ..];
-        if (!isBinary && type != X509ContentType.Pkcs7)
-        {
-            return;
-        }
-
-        string input = CommandText.Quote(path);
-        string output = CommandText.Quote(path + ".pem");
-        (string form, string command) = type switch
-        {
-            X509ContentType.Cert => ("a certificate in DER", $"openssl x509 -inform DER -in {input} -out {output}"),
-            X509ContentType.Pkcs12 => ("PKCS#12", $"openssl pkcs12 -in {input} -nodes -out {output}"),
-            X509ContentType.Pkcs7
-                => ("PKCS#7", $"openssl pkcs7 {(isBinary ? "-inform DER " : "")}-in {input} -print_certs -out {output}"),
-            _ => ("a key in DER", $"openssl pkey -inform DER -in {input} -out {output}"),
-        };
-        CryptographicOperations.ZeroMemory(bytes);
-        throw new EtcdCertificateException(
-            EtcdError.CertificateFileBinary, path, form, new CommandLine(command).WithPaths(path, path + ".pem"));
-    }
-
-    private static X509ContentType TypeOf(byte[] bytes)
-    {
-        try
-        {
-            return bytes.Length == 0 ? X509ContentType.Unknown : X509Certificate2.GetCertContentType(bytes);
-        }
-        catch (CryptographicException)
-        {
-            return X509ContentType.Unknown;
-        }
-    }
-
-    private static void Refuse(IReadOnlyList<CertificateFinding> findings, string certificatePath, string? keyPath)
+    internal static void Refuse(IReadOnlyList<CertificateFinding> findings, string certificatePath, string? keyPath)
     {
         if (findings.Count > 0)
         {

@@ -91,8 +91,15 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     public bool AreValid
         => folder.MissingCertificates(member).Count == 0 && Inspect(folder.Ca.ReadPair(topology, now)).All(leaf => leaf.IsValid);
 
-    /// <summary>Whether some existing files are invalid, and the folder has the CA key to replace them.</summary>
-    public bool CanReplaceInvalid => folder.Ca.ReadPair(topology, now) is { HasKey: true } ca && Findings(ca, Inspect(ca)).Length > 0;
+    /// <summary>Whether some existing files are invalid.</summary>
+    public bool HasInvalidFiles
+    {
+        get
+        {
+            StagedCa.Pair ca = folder.Ca.ReadPair(topology, now);
+            return Findings(ca, Inspect(ca)).Length > 0;
+        }
+    }
 
     /// <summary>Returns null if a certificate is missing, and throws if one is invalid.</summary>
     /// <param name="imported">The certificates that were just imported. They keep their status, and the others are Unchanged.</param>
@@ -238,7 +245,12 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         }
     }
 
-    private EtcdCertificateException NoCaKey(IEnumerable<string> toIssue) => folder.Ca.KeyMissing(topology, member.Name, toIssue);
+    // The advice covers the other members too, because each visit to an external CA can take days.
+    private EtcdCertificateException NoCaKey(IEnumerable<string> toIssue)
+    {
+        IEnumerable<EtcdMember> others = topology.Members.Where(m => !folder.Certificates(topology, m, now).AreValid);
+        return folder.Ca.KeyMissing(topology, member.Name, toIssue, [.. others.UnionBy([member], m => m.Name)]);
+    }
 
     private Leaf[] Inspect(StagedCa.Pair ca, bool keysMayBeOnHost = true)
     {

@@ -19,7 +19,9 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// <summary>The extension of the marker file for <c>WasLockedOut</c>.</summary>
     public const string LockedOut = ".locked-out";
 
-    private const string Old = "etcd/old-ca";
+    /// <summary>The file name of the old CA, without extension.</summary>
+    public const string Old = "etcd/old-ca";
+
     private const string New = "etcd/new-ca";
 
     private readonly StagingFiles _files = folder.Files;
@@ -36,6 +38,11 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
 
     public string TargetPem => Certificate(_names.Target);
     public string OutgoingPem => Certificate(_names.Outgoing);
+
+    /// <summary>Whether the new CA renews the old one with its name and key. Each then accepts the other's certificates.</summary>
+    public bool IsRenewal => CertificateDocument.TryRead(Certificate(New), out _) is { } renewed
+        && CertificateDocument.TryRead(Certificate(Old), out _) is { } old
+        && renewed.HasKeyOf(old) && renewed.SubjectName.AsSpan().SequenceEqual(old.SubjectName);
 
     /// <summary>The phase that started last, even if it did not complete; null if no rotation is in progress.</summary>
     public EtcdCaRotationPhase? CurrentPhase
@@ -90,14 +97,16 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         bool isSupplied = folder.ReadPublicKey(folder.CaKeyPath) is { } key && CertificateChecks.IsKeyOf(TargetPem, key);
         if (!isSupplied && !_files.Exists(folder.CaPath(_names.Target, ".key")))
         {
-            throw Target.KeyMissing(topology, topology, KubeadmCertificates.LeafNames);
+            throw Target.KeyMissing(topology, topology, KubeadmCertificates.LeafNames, topology.Members);
         }
     }
 
-    /// <summary>Creates the new CA and saves a copy of the current one, which may have expired. The new CA is not trusted yet.</summary>
+    /// <summary>Stages the new CA and saves a copy of the current one, which may have expired. The new CA is not trusted yet.</summary>
+    /// <param name="supplied">The new CA with its key; null to create a self-signed CA.</param>
     /// <exception cref="EtcdCertificateException">The staging folder has no usable current CA, so a rotation without an outage is
     /// impossible.</exception>
-    public async Task BeginAsync(EtcdTopology topology, DateTimeOffset now, CancellationToken cancellationToken)
+    public async Task BeginAsync(
+        EtcdTopology topology, DateTimeOffset now, CancellationToken cancellationToken, SuppliedCa? supplied = null)
     {
         DateTimeOffset? end = CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.NotAfter;
         StagedCa.Pair current = folder.Ca.ReadPair(end < now ? end.Value : now);
@@ -105,9 +114,16 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         // Files that remain from an interrupted start were never used.
         DeleteFiles();
         Copy(folder.CaKeyPath, folder.CaPath(Old, ".key"));
-        _files.WriteText(
-            folder.CaPath(Old, ".crt"),
-            string.Concat(Pem.Certificates(current.CertificatePem).Select(der => Pem.Write(Pem.Certificate, der))));
+
+        // The cluster may already trust the supplied CA as a further one, for example after an abandoned rotation.
+        string? kept = supplied?.Choose(staged: null);
+        IEnumerable<string> outgoing = Pem.Certificates(current.CertificatePem).Select(der => Pem.Write(Pem.Certificate, der));
+        _files.WriteText(folder.CaPath(Old, ".crt"), string.Concat(outgoing.Where(pem => pem != kept)));
+        if (supplied is not null)
+        {
+            new StagedCa(folder, New).Import(supplied, now, force: false);
+            return;
+        }
 
         // The two CAs have the same subject. A random serial number and a subject key identifier distinguish them, so set both, whatever
         // the topology's kubeadm version would do.

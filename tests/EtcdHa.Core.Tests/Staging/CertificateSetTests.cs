@@ -170,7 +170,8 @@ public sealed class CertificateSetTests : IAsyncLifetime
     {
         TopologyStore.WriteStaged(_topology, _staging.Path);
 
-        string action = _staging.Ca.KeyMissing(_topology with { Path = _temporary["etcd.yaml"] }, Infra0, []).RecommendedAction;
+        string action =
+            _staging.Ca.KeyMissing(_topology with { Path = _temporary["etcd.yaml"] }, Infra0, [], _topology.Members).RecommendedAction;
 
         Assert.Contains($"  Import-EtcdTopology '{_staging.TopologyPath}' | Import-EtcdCluster", action, StringComparison.Ordinal);
         Assert.DoesNotContain("etcd.yaml", action, StringComparison.Ordinal);

@@ -258,26 +258,6 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
         Assert.Equal(EtcdChange.Created, Import(ca).Status);
     }
 
-    [Theory]
-    [InlineData("PKCS#12", "openssl pkcs12 -in", "pkcs12", "-export", "-passout", "pass:", "-inkey", "{0}.key", "-in", "{0}.crt")]
-    [InlineData("a certificate in DER", "openssl x509 -inform DER -in", "x509", "-outform", "DER", "-in", "{0}.crt")]
-    [InlineData("PKCS#7", "openssl pkcs7 -in", "crl2pkcs7", "-nocrl", "-certfile", "{0}.crt")]
-    [InlineData("PKCS#7", "openssl pkcs7 -inform DER -in", "crl2pkcs7", "-nocrl", "-certfile", "{0}.crt", "-outform", "DER")]
-    [InlineData("a key in DER", "openssl pkey -inform DER -in", "pkey", "-outform", "DER", "-in", "{0}.key")]
-    public async Task A_file_that_is_not_PEM_is_refused_with_its_format_and_the_command_that_converts_it(
-        string form, string command, params string[] made)
-    {
-        string ca = await CreateCaAsync();
-        await OpenSsl.RunAsync([.. made.Select(word => word.Replace("{0}", ca, StringComparison.Ordinal)), "-out", _temporary["binary"]]);
-
-        EtcdCertificateException error = Assert.Throws<EtcdCertificateException>(
-            () => _staging.Ca.Import(_temporary["binary"], null, Now, force: false));
-
-        Assert.Equal("CertificateFileBinary", error.ErrorId);
-        Assert.Contains(form, error.Message, StringComparison.Ordinal);
-        Assert.Contains(command, error.RecommendedAction, StringComparison.Ordinal);
-    }
-
     [Fact]
     public async Task An_empty_certificate_file_is_refused()
     {
@@ -285,16 +265,6 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
         File.WriteAllText(ca + ".crt", "");
 
         Assert.Equal("CertificateUnreadable", Assert.Throws<EtcdCertificateException>(() => Import(ca)).ErrorId);
-    }
-
-    [Fact]
-    public async Task PKCS7_with_a_CERTIFICATE_header_is_detected_and_refused()
-    {
-        string ca = await CreateCaAsync();
-        string? text = await OpenSsl.RunAsync(["crl2pkcs7", "-nocrl", "-certfile", ca + ".crt"]);
-        File.WriteAllText(ca + ".crt", text!.Replace("PKCS7", "CERTIFICATE", StringComparison.Ordinal));
-
-        Assert.Equal("CertificateFileBinary", Assert.Throws<EtcdCertificateException>(() => Import(ca)).ErrorId);
     }
 
     private EtcdCertificateAuthority Import(string ca) => _staging.Ca.Import(ca + ".crt", ca + ".key", Now, force: false);

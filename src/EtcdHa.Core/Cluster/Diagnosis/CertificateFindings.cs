@@ -241,7 +241,19 @@ internal static class CertificateFindings
         select (file.Name, $"{file.Path}: {problem}");
 
     private static Proposal RotateCa(ClusterFacts facts)
-        => facts.Commands.OnCluster("Replace the CA.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa);
+    {
+        Proposal rotate = facts.Commands.OnCluster("Replace the CA.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa);
+        CertificateDocument? ca = facts.Staged.Ca?.Document ?? facts.Members.Select(host => host.Ca?.Document).FirstOrDefault();
+
+        // An unfinished rotation already has its new CA.
+        if (ca is null || KubeadmCertificates.IsGeneratedCa(ca) || facts.Staged.IsRotatingCa)
+        {
+            return rotate;
+        }
+
+        return rotate.With("CertificatePath", new Placeholder("new CA certificate")).With("KeyPath", new Placeholder("new CA key"))
+            .Noting("Get a new CA for this cluster from your PKI. Without -CertificatePath and -KeyPath, the new CA is self-signed.");
+    }
 
     private static EtcdFindingId? IdOf(ClusterFacts facts, DateTimeOffset notAfter)
     {

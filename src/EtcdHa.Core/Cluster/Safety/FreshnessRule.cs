@@ -162,7 +162,7 @@ internal static class FreshnessRule
         EtcdTopology topology = facts.Topology;
         bool copiesKey = operation is Install or CopyFiles or Upgrade or AddMember or RepairMember or ChangeMember or Restore or RotateCa;
         bool isApplied = facts.IsBootstrapped && facts.Staged.Topology is { } applied && topology.CaKeyHost == applied.CaKeyHost;
-        bool wouldCopyKey = copiesKey && isApplied && facts.Staged.HasCaKey;
+        bool wouldCopyKey = copiesKey && isApplied && facts.Staged is { HasCaKey: true, IsRotatingCa: false };
         if (wouldCopyKey && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Ca: not null, AppliedSettings.HasCaKey: false }))
         {
             yield return $"the CA key has been removed from host {topology.CaKeyHost} "

@@ -1,3 +1,4 @@
+using System.Security;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
@@ -72,6 +73,8 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
 
     /// <summary>The absolute path of the CA's private key, for a staging folder that lacks it; otherwise null.</summary>
     public string? CaKeyPath { get; init; }
+
+    public SecureString? CaKeyPassphrase { get; init; }
 
     /// <summary>Whether a member gets a new host.</summary>
     public bool ChangesHosts => Original is not null;

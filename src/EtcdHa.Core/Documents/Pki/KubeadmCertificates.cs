@@ -40,6 +40,9 @@ internal static class KubeadmCertificates
         return new(CaName, CaCommonName, names, [], ServerAuth: false, ClientAuth: false);
     }
 
+    /// <summary>Checks whether a CA looks like one that kubeadm or EtcdHa has created. Any other belongs to the operator's PKI.</summary>
+    public static bool IsGeneratedCa(CertificateDocument ca) => ca.CommonName == CaCommonName && ca.IsSelfSigned;
+
     /// <summary>The certificates that etcd itself presents.</summary>
     public static IReadOnlyList<string> MemberNames { get; } = [ServerName, PeerName];
 

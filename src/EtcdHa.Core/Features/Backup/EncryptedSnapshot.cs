@@ -1,5 +1,7 @@
 using System.Security;
-using EtcdHa.Core.Transport.Ssh.Target;
+using System.Text;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Staging;
 using Org.BouncyCastle.Cms;
 using Org.BouncyCastle.Crypto;
 using Org.BouncyCastle.Crypto.Parameters;
@@ -21,8 +23,7 @@ internal static class EncryptedSnapshot
 
     /// <summary>Encrypts a snapshot. A failure leaves no partial file behind.</summary>
     /// <param name="target">The output file, which must not exist.</param>
-    /// <param name="certificatePaths">The recipients' certificates, in PEM or DER. The private key of any recipient can decrypt the
-    /// file.</param>
+    /// <param name="certificatePaths">The recipients' certificates. The private key of any recipient can decrypt the file.</param>
     /// <param name="progress">Receives the number of bytes read so far.</param>
     /// <exception cref="EtcdCertificateException"><c>RecipientCertificateInvalid</c>: a file contains no certificate, or the certificate's
     /// key is not RSA.</exception>
@@ -52,7 +53,7 @@ internal static class EncryptedSnapshot
 
     /// <summary>Decrypts a snapshot, and verifies it because CMS has no integrity check. A failure leaves no partial file behind.</summary>
     /// <param name="target">The output file, which must not exist.</param>
-    /// <param name="keyPath">The private key, in PEM.</param>
+    /// <param name="keyPath">The private key.</param>
     /// <param name="passphrase">The passphrase of the key, or null if the key is not encrypted.</param>
     /// <param name="progress">Receives the number of bytes written so far.</param>
     /// <exception cref="EtcdCertificateException"><c>RecipientKeyInvalid</c>.</exception>
@@ -91,7 +92,8 @@ internal static class EncryptedSnapshot
     {
         try
         {
-            X509Certificate certificate = new X509CertificateParser().ReadCertificate(File.ReadAllBytes(path))
+            string pem = OperatorFiles.ReadRecipient(path);
+            X509Certificate certificate = new X509CertificateParser().ReadCertificate(Encoding.ASCII.GetBytes(pem))
                 ?? throw new CertificateException("the file contains no certificate");
             if (certificate.GetPublicKey() is not RsaKeyParameters)
             {
@@ -100,9 +102,9 @@ internal static class EncryptedSnapshot
 
             return certificate;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException)
+        catch (Exception e) when (e is IOException or EtcdCertificateException or GeneralSecurityException)
         {
-            throw new EtcdCertificateException(e, EtcdError.RecipientCertificateInvalid, path, e.Message) { Subject = path };
+            throw new EtcdCertificateException(e, EtcdError.RecipientCertificateInvalid, path, e.Message.TrimEnd('.')) { Subject = path };
         }
     }
 
@@ -110,22 +112,15 @@ internal static class EncryptedSnapshot
     {
         try
         {
-            using StreamReader text = File.OpenText(path);
-            using var pem = new PemReader(text, new Passphrase(passphrase));
-            while (pem.ReadObject() is { } found)
+            using PkiFile file = new OperatorFiles(passphrase).Read(path);
+            if (file.Keys.Count > 0)
             {
-                if (found is AsymmetricCipherKeyPair or AsymmetricKeyParameter { IsPrivate: true })
-                {
-                    return found is AsymmetricCipherKeyPair pair ? pair.Private : (AsymmetricKeyParameter)found;
-                }
+                using var pem = new PemReader(new StreamReader(new MemoryStream(file.Keys[0])));
+                object found = pem.ReadObject();
+                return found is AsymmetricCipherKeyPair pair ? pair.Private : (AsymmetricKeyParameter)found;
             }
-
-            throw new EtcdCertificateException(EtcdError.RecipientKeyInvalid, path, "the file contains no PEM private key")
-            {
-                Subject = path,
-            };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException or CryptoException)
+        catch (Exception e) when (e is IOException or EtcdCertificateException or GeneralSecurityException or ArgumentException)
         {
             // The PEM parser's message is left out, because it may quote part of the private key.
             throw new EtcdCertificateException(e, EtcdError.RecipientKeyInvalid, path, "the key is unreadable or the passphrase is wrong")
@@ -133,6 +128,8 @@ internal static class EncryptedSnapshot
                 Subject = path,
             };
         }
+
+        throw new EtcdCertificateException(EtcdError.RecipientKeyInvalid, path, "the file contains no private key") { Subject = path };
     }
 
     private static Stream Open(FileStream encrypted, string path, AsymmetricKeyParameter key)
@@ -179,11 +176,5 @@ internal static class EncryptedSnapshot
             done += read;
             progress(done);
         }
-    }
-
-    private sealed class Passphrase(SecureString? secret) : IPasswordFinder
-    {
-        // PemReader clears the array after use.
-        public char[]? GetPassword() => secret is null ? null : SecretText.Use(secret, text => text.ToCharArray());
     }
 }

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using static EtcdHa.EtcdCaRotationPhase;
@@ -48,7 +49,24 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
             _ when request.IsRollback => $"Roll back the CA rotation of {Topology}",
             _ => $"Replace the certificate authority of {Topology}",
         };
-        return new(summary, PhasesOf(state)) { Lock = state.IsCleanupOnly ? ProcedurePlan.NoHosts : null };
+        return new(summary, PhasesOf(state))
+        {
+            Lock = state.IsCleanupOnly ? ProcedurePlan.NoHosts : null,
+            Notes = state.IsCleanupOnly || request.IsRollback ? [] : [.. Notes(state)],
+        };
+    }
+
+    private IEnumerable<string> Notes(RotationState state)
+    {
+        string newCa = state.TargetCa is { } ca ? TrustedCas.List([ca]) : "self-signed";
+        string key = Topology.Members.FirstOrDefault(Topology.HoldsCaKey) is { } holder
+            ? $"Its private key is copied to {holder} ({Context.Hosts.NameOf(holder)}). To prevent that, set caKeyHost: none."
+            : "Its private key is kept in the staging folder, and is copied to no host.";
+        yield return $"The new CA is {newCa}. {key}";
+        if (state is { HasOldKey: false, IsBeforeSigning: true, IsLockedOut: false })
+        {
+            yield return "Without the old CA's key, -Undo works only until the new CA signs (switch-signer).";
+        }
     }
 
     private Phase[] Start(RotationState state) =>
@@ -77,7 +95,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
             Pending = OnMembers("record the unfinished rotation"),
             Apply = Rotator.RecordAsync,
         },
-        new Phase("create-ca", "Create the new CA")
+        new Phase("create-ca", request.NewCa is null ? "Create the new CA" : "Import the new CA")
         {
             Pending = Change.OnWorkstation("write pki/etcd/new-ca.crt and new-ca.key"),
             Apply = Rotator.CreateCaAsync,

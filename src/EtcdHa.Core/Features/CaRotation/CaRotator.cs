@@ -34,6 +34,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     public string OldKeyPath => _oldKey.Path;
 
+    // The old certificates would stay valid under a renewed CA, but many CAs end them on the day on which the old CA expires.
+    private bool ReissuesValid => _rotation.IsRenewal && !request.IsRollback;
+
     private RotationInspector Inspector => field ??= new(context, request, _rotation);
 
     /// <inheritdoc cref="RotationInspector.ObserveAsync"/>
@@ -146,7 +149,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     public Task CreateCaAsync(CancellationToken cancellationToken) => _rotation.BeginAsync(
         context.Topology with { KeyAlgorithm = request.KeyAlgorithm ?? context.Topology.KeyAlgorithm }, context.Clock.GetUtcNow(),
-        cancellationToken);
+        cancellationToken, request.NewCa);
 
     /// <summary>
     /// Places the CA file for the rotation phase, and restarts each member, because etcd reads that file only at startup. Skips a member
@@ -201,6 +204,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         {
             SignersPem = _rotation.CurrentPhase == EtcdCaRotationPhase.TrustBoth ? null : _rotation.TargetPem,
             Issuer = _rotation.Target,
+            ReplacesOwn = ReissuesValid && _rotation.CurrentPhase == EtcdCaRotationPhase.Reissue,
         };
         foreach (ControlPlaneHost host in state.ControlPlane)
         {
@@ -224,7 +228,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public async Task ReissueAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
-        ILookup<string, string> old = OutdatedCertificates(found);
+        ILookup<string, string> old = ReissuesValid
+            ? found.SelectMany(m => m.Names, (m, name) => (m.Member, Name: name)).ToLookup(f => f.Member.Name, f => f.Name)
+            : OutdatedCertificates(found);
         var renewed = new List<EtcdCertificateRenewal>();
         await _renewal.RenewAllAsync(
             [.. found.Where(m => old.Contains(m.Member.Name)).Select(m => m with { Names = [.. old[m.Member.Name]] })],

@@ -7,6 +7,7 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 
@@ -20,6 +21,7 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
     private bool HasOldKey => rotation.CurrentPhase is null ? context.Staging.Files.Exists(context.Staging.CaKeyPath) : rotation.HasOldKey;
 
     /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
+    /// <exception cref="EtcdCertificateException">See <see cref="NewCaRules"/>.</exception>
     public async Task<RotationState> ObserveAsync(CancellationToken cancellationToken)
     {
         if (rotation.IsCleanupPending)
@@ -35,7 +37,13 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
             member.RequireIssuable(context.Topology);
         }
 
+        string? supplied = RequireSuppliedCa(begun);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
+        if (begun is null)
+        {
+            await WarnAboutNewCaAsync(supplied, controlPlane, cancellationToken);
+        }
+
         bool isLockedOut = await IsLockedOutAsync(cancellationToken);
         IReadOnlyList<string> unknown = isLockedOut ? [] : await UnknownClientsAsync(controlPlane, cancellationToken);
         if (isLockedOut)
@@ -57,6 +65,7 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
             Begun = begun,
             HasStagedCa = context.Staging.Files.Exists(context.Staging.CaCertificatePath),
             HasOldKey = HasOldKey,
+            TargetCa = CertificateDocument.TryRead(supplied ?? rotation.TargetPem, out _),
             WasOldCaRemoved = rotation.WasOldDropped,
             WasLockedOut = rotation.WasLockedOut && !request.IsRollback,
             IsLockedOut = isLockedOut,
@@ -66,6 +75,71 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
     }
 
     public ValueTask DisposeAsync() => _controlPlane.DisposeAsync();
+
+    // Without a staged CA, the hosts' CAs count. They can only cause a refusal or a warning.
+    private CertificateDocument[] CurrentCas()
+    {
+        IEnumerable<CertificateDocument?> cas = StagedMember.ReadCa(context.Staging)?.Documents
+            ?? context.Guard?.Facts.Members.SelectMany(host => host.Ca?.Documents ?? []) ?? [];
+        return [.. cas.OfType<CertificateDocument>()];
+    }
+
+    // Returns the certificate of a supplied CA that is not staged yet; otherwise null.
+    private string? RequireSuppliedCa(EtcdCaRotationPhase? begun)
+    {
+        if (request.NewCa is not { } supplied)
+        {
+            return null;
+        }
+
+        if (begun is null)
+        {
+            return NewCaRules.Require(supplied, CurrentCas(), context.Topology, context.Staging, context.Clock.GetUtcNow());
+        }
+
+        CommandLine resume = CommandText.WithStaging(context.Topology, context.StagingPath, "Update-EtcdCertificateAuthority");
+        NewCaRules.RequireStaged(supplied, rotation.TargetPem, resume);
+        return null;
+    }
+
+    private async Task WarnAboutNewCaAsync(string? pem, IReadOnlyList<ControlPlaneHost> controlPlane, CancellationToken cancellationToken)
+    {
+        CertificateDocument[] current = CurrentCas();
+        if (pem is null)
+        {
+            if (current.FirstOrDefault() is { } old && !KubeadmCertificates.IsGeneratedCa(old))
+            {
+                context.Events.Warning($"The CA {TrustedCas.Names([old])} will be replaced by a self-signed CA. "
+                    + "To use a CA of your own instead, specify -CertificatePath and -KeyPath.");
+            }
+
+            return;
+        }
+
+        List<CertificateDocument> kubernetesCas = [];
+        foreach (ControlPlaneHost host in controlPlane)
+        {
+            if (host.ApiServer.Found.Manifest?.ClientCaPath is { } path)
+            {
+                PlacedCertificate? file = await host.Session.QueryAsync(PlacedCertificate.Query(path), cancellationToken);
+                kubernetesCas.AddRange(file?.Documents.OfType<CertificateDocument>() ?? []);
+            }
+        }
+
+        SuppliedCa supplied = request.NewCa!;
+        CertificateDocument ca = CertificateDocument.TryRead(pem, out _)!;
+        EtcdCertificate described = ca.Describe(KubeadmCertificates.CaName, supplied.Path, keyPath: null, EtcdChange.Unchanged);
+        string[] warnings =
+        [
+            .. supplied.Warnings(pem, isNew: true),
+            .. NewCaRules.Warnings(ca, current, kubernetesCas),
+            .. CertificateChecks.CaWarnings(described, context.Topology.CertificateValidity, context.Clock.GetUtcNow()),
+        ];
+        foreach (string warning in warnings)
+        {
+            context.Events.Warning(warning);
+        }
+    }
 
     private async Task<IReadOnlyList<ControlPlaneHost>> InspectControlPlaneAsync(CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
@@ -11,6 +12,9 @@ internal sealed record RotationRequest
     public EtcdCaRotationPhase Phase { get; init; } = EtcdCaRotationPhase.All;
 
     public bool SkipSnapshot { get; init; }
+
+    /// <summary>The new CA; null to create a self-signed CA, or to resume with the staged one.</summary>
+    public SuppliedCa? NewCa { get; init; }
 
     /// <summary>The algorithm of the new CA's key, or null to use the topology's algorithm.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }

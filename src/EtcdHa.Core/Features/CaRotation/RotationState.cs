@@ -1,3 +1,4 @@
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Features.ControlPlane;
 
 namespace EtcdHa.Core.Features.CaRotation;
@@ -16,6 +17,9 @@ internal sealed record RotationState
 
     /// <summary>Whether the staging folder has the private key of the CA that the CA rotation replaces.</summary>
     public bool HasOldKey { get; init; } = true;
+
+    /// <summary>The CA that remains, if it is supplied or staged; null if the rotation will create it.</summary>
+    public CertificateDocument? TargetCa { get; init; }
 
     /// <summary>Whether the old CA may already have been removed from a host.</summary>
     public bool WasOldCaRemoved { get; init; }

@@ -52,8 +52,10 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
         string trust = phase == EtcdCaRotationPhase.TrustBoth ? rotation.TargetPem + rotation.OutgoingPem : rotation.TargetPem;
         CertificateProfile profile =
             KubeadmCertificates.LeafOf(topology, topology.Members[0], KubeadmCertificates.HealthcheckClientName);
-        return new(
-            route, topology, ClientCertificateFiles.CreateTemporary(rotation.Target, trust, profile),
-            ClientCertificateFiles.CreateTemporary(rotation.Outgoing, trust, profile));
+
+        // No connection can distinguish a CA from its renewal.
+        EtcdClientCredentials? outgoing =
+            rotation.IsRenewal ? null : ClientCertificateFiles.CreateTemporary(rotation.Outgoing, trust, profile);
+        return new(route, topology, ClientCertificateFiles.CreateTemporary(rotation.Target, trust, profile), outgoing);
     }
 }

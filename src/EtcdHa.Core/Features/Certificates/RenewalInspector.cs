@@ -34,7 +34,7 @@ internal sealed class RenewalInspector(ClusterContext context)
         StagedCa.Pair ca = _folder.Ca.ReadPair(context.Clock.GetUtcNow());
         if (mustSign && !ca.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
         {
-            throw _folder.Ca.KeyMissing(context.Topology, unsigned.Name, names);
+            throw _folder.Ca.KeyMissing(context.Topology, unsigned.Name, names, members);
         }
 
         var found = new ConcurrentDictionary<string, MemberRenewal>(StringComparer.Ordinal);
@@ -43,7 +43,17 @@ internal sealed class RenewalInspector(ClusterContext context)
             context.Events.Progress(member, "Inspecting");
             found[member.Name] = await ObserveAsync(member, ca, names, within, token);
         }, cancellationToken);
-        return [.. members.Select(m => found[m.Name])];
+
+        // An interrupted run has placed the signed certificates of some members. New requests would discard them, and end the run early.
+        bool placesSigned = found.Values.Any(renewal => renewal.Source == RenewalSource.Imported);
+        return [.. members.Select(m => placesSigned && HasPlacedSigned(found[m.Name]) ? found[m.Name] with { Names = [] } : found[m.Name])];
+    }
+
+    private bool HasPlacedSigned(MemberRenewal renewal)
+    {
+        DateTimeOffset soon = context.Clock.GetUtcNow() + CertificateReview.ExpiryWarningPeriod;
+        return renewal.Source == RenewalSource.Requests && renewal.Files.All(file => file.NotAfter > soon)
+            && _folder.Certificates(context.Topology, renewal.Member, context.Clock.GetUtcNow()).AreValid;
     }
 
     private async Task<MemberRenewal> ObserveAsync(

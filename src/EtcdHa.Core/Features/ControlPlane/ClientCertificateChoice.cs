@@ -56,7 +56,7 @@ internal sealed class ClientCertificateChoice(ClusterContext context, HostSessio
         StagedClient client = ReadStaged(member, keyFromHost: null)
             ?? Issue(member)
             ?? await ReadFromMembersAsync(member, cancellationToken)
-            ?? throw Issuer.KeyMissing(Topology, session.HostName, [Name]);
+            ?? throw Issuer.KeyMissing(Topology, session.HostName, [Name], [member]);
         if (requirement.ReplacesOwn && client.Member is not null)
         {
             await RefuseOlderAsync(client, onHost, cancellationToken);

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
@@ -28,11 +29,7 @@ internal static class CertificateReissue
     public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members, bool isCaStaged = true)
         => new("issue-certificates", "Reissue the certificates in the staging folder that are invalid or whose private keys are missing")
         {
-            Preconditions =
-            [
-                .. members.Select(member => (PhaseAction)(token => Task.Run(
-                    isCaStaged ? Of(context, member).RequireSigner : () => member.RequireIssuable(context.Topology), token))),
-            ],
+            Preconditions = [token => Task.Run(() => RequireSigner(context, members, isCaStaged), token)],
             Pending = [.. members.SelectMany(member => Change.OnWorkstation($"issue certificates for {member} at {member.Address}"))],
             Apply = async token =>
             {
@@ -42,6 +39,29 @@ internal static class CertificateReissue
                 context.Etcd.ReloadCredentials();
             },
         };
+
+    private static void RequireSigner(ClusterContext context, IReadOnlyList<EtcdMember> members, bool isCaStaged)
+    {
+        try
+        {
+            foreach (EtcdMember member in members)
+            {
+                if (isCaStaged)
+                {
+                    Of(context, member).RequireSigner();
+                }
+                else
+                {
+                    member.RequireIssuable(context.Topology);
+                }
+            }
+        }
+        catch (EtcdCertificateException e) when (e.Id == EtcdError.CaKeyMissing)
+        {
+            // Only this class knows the members whose keys were lost with their hosts.
+            throw context.Staging.Ca.KeyMissing(context.Topology, string.Join(", ", members), KubeadmCertificates.LeafNames, members);
+        }
+    }
 
     private static StagedCertificates Of(ClusterContext context, EtcdMember member)
         => context.Staging.Certificates(context.Topology, member, context.Clock.GetUtcNow());

@@ -64,7 +64,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember adde
         bool hasEarlierMember = !isListed && await joining.HasEarlierMemberAsync(cancellationToken);
         return new(joining, isListed, hasEarlierMember, Context.Facts.Quorum.Members.Count)
         {
-            HasOldCertificates = !isListed && CertificatesOf(joining).CanReplaceInvalid,
+            HasOldCertificates = !isListed && CertificatesOf(joining).HasInvalidFiles,
             IsResumed = Listed(added) is { HasStarted: true }
                 || (isListed && await joining.IsRecordedAsync(RecordOf(added), cancellationToken)),
         };

@@ -81,7 +81,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, ChangeMemberRe
             [.. (await renewal.ObserveAsync([old], Certificates, TimeSpan.Zero, cancellationToken)).Where(r => r.Names.Count > 0)];
         if (due.Any(r => r.Source == RenewalSource.Requests))
         {
-            throw Context.Staging.Ca.KeyMissing(before, old.Name, Certificates);
+            throw Context.Staging.Ca.KeyMissing(before, old.Name, Certificates, [old]);
         }
 
         await renewal.RenewAllAsync(isCheck ? [] : due, _ => { }, cancellationToken);

@@ -16,6 +16,8 @@ internal sealed record RestoreCa(string? Certificate, string? KeyPath)
     /// <summary>The CAs in a backup's CA file besides the one that the operator has the key of.</summary>
     public IReadOnlyList<string> FurtherCas { get; private init; } = [];
 
+    private OperatorFiles Files { get; init; } = new();
+
     public bool IsNew => Certificate is null;
 
     /// <summary>Whether the staging folder already has everything that it will have of the CA.</summary>
@@ -32,9 +34,15 @@ internal sealed record RestoreCa(string? Certificate, string? KeyPath)
         // An import that was interrupted between the key and the certificate is repeated.
         if (request.CaKeyPath is { } key && !(File.Exists(folder.CaCertificatePath) && folder.Ca.Read(now).KeyPath is not null))
         {
-            return File.Exists(folder.CaCertificatePath) || request.SnapshotPath is null
-                ? new(StagedCa.RequireImportable(folder.CaCertificatePath, key, now), key)
-                : FromBackup(new(request.SnapshotPath), key, now);
+            var files = new OperatorFiles(request.CaKeyPassphrase, "-CaKeyPassphrase");
+            if (!File.Exists(folder.CaCertificatePath) && request.SnapshotPath is not null)
+            {
+                return FromBackup(new(request.SnapshotPath), key, files, now);
+            }
+
+            string staged = folder.Files.ReadText(folder.CaCertificatePath)
+                ?? throw new EtcdCertificateException(EtcdError.CaNotFound, folder.CaCertificatePath);
+            return WithKey(folder.CaCertificatePath, staged, key, files, now);
         }
 
         // A survivor, a running cluster and a restore in place keep the certificates, so a new CA is never the right choice for them.
@@ -99,34 +107,30 @@ internal sealed record RestoreCa(string? Certificate, string? KeyPath)
         },
     };
 
-    private static RestoreCa FromBackup(BackupFiles backup, string keyPath, DateTimeOffset now)
+    private static RestoreCa FromBackup(BackupFiles backup, string keyPath, OperatorFiles files, DateTimeOffset now)
     {
-        if (backup.ReadCa() is null)
+        if (backup.ReadCa() is not { } saved)
         {
             throw new EtcdCertificateException(
                 EtcdError.CertificateFileUnreadable, backup.CaCertificatePath, "it is missing, empty, too large or a link.");
         }
 
-        string certificates = StagedCa.RequireImportable(backup.CaCertificatePath, keyPath, now);
-        return new(certificates, keyPath)
-        {
-            FurtherCas = [.. CertificateDocument.ReadAll(certificates).Skip(1).Select(BackupReview.Describe)],
-        };
+        RestoreCa ca = WithKey(backup.CaCertificatePath, saved, keyPath, files, now);
+        return ca with { FurtherCas = [.. CertificateDocument.ReadAll(ca.Certificate!).Skip(1).Select(BackupReview.Describe)] };
+    }
+
+    private static RestoreCa WithKey(string path, string pem, string keyPath, OperatorFiles files, DateTimeOffset now)
+    {
+        using SuppliedCa supplied = SuppliedCa.OfCluster(path, pem, keyPath, files);
+        string certificates = string.Concat(supplied.Certificates);
+        supplied.RequireValid(certificates, now, isInUse: true);
+        return new(certificates, keyPath) { Files = files };
     }
 
     // Imports the certificates that the plan has shown. The file in the backup may have changed since.
     private void Import(ClusterContext context)
     {
-        DirectoryInfo folder = Directory.CreateTempSubdirectory("etcdha.");
-        try
-        {
-            string path = Path.Combine(folder.FullName, "ca.crt");
-            File.WriteAllText(path, Certificate);
-            context.Staging.Ca.Import(path, KeyPath, context.Clock.GetUtcNow(), force: false, isInUse: true);
-        }
-        finally
-        {
-            FileRetry.DeleteFolder(folder.FullName, recursive: true);
-        }
+        using SuppliedCa supplied = SuppliedCa.OfCluster(context.Staging.CaCertificatePath, Certificate!, KeyPath!, Files);
+        context.Staging.Ca.Import(supplied, context.Clock.GetUtcNow(), force: false, isInUse: true);
     }
 }

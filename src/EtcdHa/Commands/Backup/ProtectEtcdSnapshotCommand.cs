@@ -38,7 +38,7 @@ public sealed class ProtectEtcdSnapshotCommand : AsyncCmdlet
     public string Path { get; set; } = "";
 
     /// <summary>
-    /// The paths of the certificates to encrypt the snapshot for. The certificates must have RSA keys and be in PEM or DER format. The
+    /// The paths of the certificates to encrypt the snapshot for. The certificates must have RSA keys and be PEM, DER or .p7b files. The
     /// private key of any one of them can decrypt the snapshot.
     /// </summary>
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]

@@ -103,8 +103,8 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
     public TimeSpan? CopyTimeout { get; set; }
 
     /// <summary>
-    /// The path of a certificate with an RSA key, in PEM format. The hosts encrypt each snapshot for this certificate before they copy the
-    /// snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.
+    /// The path of a certificate with an RSA key (PEM, DER or .p7b). The hosts encrypt each snapshot for this certificate before they copy
+    /// the snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.
     /// </summary>
     [Parameter, PSDefaultValue(Help = "from the topology")]
     public string? EncryptionCertificatePath { get; set; }
@@ -158,6 +158,6 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
         string file = FilePaths.Existing(this, path, literal: true)[0];
 
         // An empty file must fail the validation. It must not turn encryption off.
-        return new StagingFiles(Path.GetDirectoryName(file)!).ReadText(file) + "\n";
+        return OperatorFiles.ReadRecipient(file) + "\n";
     }
 }

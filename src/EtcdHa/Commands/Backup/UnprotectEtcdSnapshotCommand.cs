@@ -31,14 +31,14 @@ public sealed class UnprotectEtcdSnapshotCommand : AsyncCmdlet
     public string Path { get; set; } = "";
 
     /// <summary>
-    /// The path of the private key that decrypts the snapshot, in PEM format. The key must belong to one of the certificates that the
+    /// The path of the private key that decrypts the snapshot (PEM, DER or .pfx). The key must belong to one of the certificates that the
     /// snapshot was encrypted for.
     /// </summary>
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
     public string KeyPath { get; set; } = "";
 
-    /// <summary>The passphrase of an encrypted key.</summary>
-    [Parameter]
+    /// <summary>The passphrase (password) of a .pfx file or of an encrypted key.</summary>
+    [Parameter, Alias("Password")]
     public SecureString? Passphrase { get; set; }
 
     /// <inheritdoc/>

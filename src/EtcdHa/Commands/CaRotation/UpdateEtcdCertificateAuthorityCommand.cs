@@ -1,9 +1,13 @@
 using System.Net;
+using System.Security;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.CaRotation;
+using EtcdHa.Core.Staging;
+using EtcdHa.Errors;
+using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
@@ -12,8 +16,12 @@ namespace EtcdHa.Commands;
 /// <para>A rotation has three phases: TrustBoth, Reissue and RemoveOldCa. Before each phase, the cmdlet makes test connections to every
 /// member, with a client certificate from each CA. The phase starts only if every member accepts or rejects these certificates as
 /// expected.</para>
-/// <para>The TrustBoth phase creates a new CA and makes every member trust both the old and the new CA. The members restart one at a time,
-/// the leader last.</para>
+/// <para>The new CA is self-signed, unless you supply a CA and its private key with -CertificatePath. The cmdlet reads and checks these
+/// files as Import-EtcdCertificateAuthority does, and trusts only one certificate of a chain. Every client certificate from that CA has
+/// full access to etcd. The key is saved in the staging folder, and copied to the topology's caKeyHost if there is one. The plan says so.
+/// The old CA's key is not needed.</para>
+/// <para>The TrustBoth phase makes every member trust both the old and the new CA. The members restart one at a time, the leader
+/// last.</para>
 /// <para>The Reissue phase replaces all member certificates with certificates from the new CA. The members do not restart.</para>
 /// <para>The RemoveOldCa phase makes every member trust only the new CA, and deletes the private key of the old CA. The members restart
 /// again.</para>
@@ -52,6 +60,11 @@ namespace EtcdHa.Commands;
 /// <para>Shows the plan, prompts once, and runs all three phases.</para>
 /// </example>
 /// <example>
+/// <summary>Rotate to a CA from your company</summary>
+/// <code>Update-EtcdCertificateAuthority ./etcd.yaml -CertificatePath ./etcd-ca.pfx -Passphrase (Read-Host -AsSecureString)</code>
+/// <para>The file has a subordinate CA for this cluster, with its key. To resume the rotation, you need not specify the file again.</para>
+/// </example>
+/// <example>
 /// <summary>Rotate the CA one phase at a time</summary>
 /// <code>Update-EtcdCertificateAuthority ./etcd.yaml -Phase TrustBoth</code>
 /// <para>Runs only the first phase. Afterwards, copy pki/etcd/ca.crt from the staging folder to the etcd clients that you update yourself.
@@ -71,10 +84,28 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
     private const string Forward = "Forward";
     private const string Back = "Back";
 
+    private SuppliedCa? _newCa;
+
     /// <summary>The topology of the cluster, or the path of its file.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
     public override EtcdTopology Topology { get; set; } = null!;
+
+    /// <summary>The path of the new CA's certificate (PEM, DER, .p7b or .pfx). The file may also have the chain and the key.</summary>
+    [Parameter(ParameterSetName = Forward), Alias("CaPath"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "a new self-signed CA")]
+    public string? CertificatePath { get; set; }
+
+    /// <summary>The path of the new CA's private key (PEM, DER or .pfx).</summary>
+    [Parameter(ParameterSetName = Forward), ValidateNotNullOrEmpty]
+    public string? KeyPath { get; set; }
+
+    /// <summary>The text of the new CA's key file, for example from Get-Secret. See about_EtcdHa_Secrets.</summary>
+    [Parameter(ParameterSetName = Forward), ValidateNotNull]
+    public SecureString? Key { get; set; }
+
+    /// <summary>The passphrase (password) of a .pfx file or of an encrypted key.</summary>
+    [Parameter(ParameterSetName = Forward), Alias("Password")]
+    public SecureString? Passphrase { get; set; }
 
     /// <summary>
     /// Runs only one phase of the CA rotation. The phases are, in order: TrustBoth, Reissue and RemoveOldCa. You can repeat the most
@@ -83,7 +114,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
     [Parameter(ParameterSetName = Forward)]
     public EtcdCaRotationPhase Phase { get; set; }
 
-    /// <summary>The key algorithm of the new CA, such as ECDSA-P256. The other certificates use the algorithm in the topology.</summary>
+    /// <summary>The key algorithm of a self-signed CA, such as ECDSA-P256. The other certificates use that of the topology.</summary>
     [Parameter(ParameterSetName = Forward), KeyAlgorithmTransformation, PSDefaultValue(Help = "from the topology")]
     public EtcdKeyAlgorithm? EncryptionAlgorithm { get; set; }
 
@@ -133,10 +164,41 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
 
     private protected override string Activity => "Rotating the CA";
 
+    // The clusters would share one key object.
+    private protected override bool IsSequential => CertificatePath is not null;
+
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.RotateCa, members) { MayAbandonRotation = AbandonUnfinished };
 
     private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        base.Dispose(disposing);
+        _newCa?.Dispose();
+    }
+
+    private protected override void Begin() => this.Require(CertificatePath, () =>
+    {
+        if (CertificatePath is null)
+        {
+            if (KeyPath is not null || Key is not null || Passphrase is not null)
+            {
+                throw new EtcdCertificateException(EtcdError.NewCaCertificateMissing);
+            }
+
+            return;
+        }
+
+        RefuseIfGiven("with -CertificatePath", nameof(EncryptionAlgorithm));
+        if (Key is not null)
+        {
+            RefuseIfGiven("with -Key", nameof(KeyPath));
+        }
+
+        _newCa = SuppliedCa.Read(FilePaths.New(this, CertificatePath), FilePaths.NewOrNull(this, KeyPath), Key, Passphrase);
+    });
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new CaRotationProcedure(
         context,
@@ -144,8 +206,17 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
         {
             IsRollback = Undo,
             Phase = Phase,
+            NewCa = _newCa,
             SkipSnapshot = SkipSnapshot,
             KeyAlgorithm = EncryptionAlgorithm,
             KnownClients = KnownClient,
         });
+
+    private void RefuseIfGiven(string situation, string parameter)
+    {
+        if (MyInvocation.BoundParameters.ContainsKey(parameter))
+        {
+            throw new EtcdTopologyException(EtcdError.ParameterHasNoEffect, parameter, situation);
+        }
+    }
 }

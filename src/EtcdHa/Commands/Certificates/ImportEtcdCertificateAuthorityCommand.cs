@@ -1,7 +1,6 @@
 using System.Security;
 using EtcdHa.Completion;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -16,13 +15,19 @@ namespace EtcdHa.Commands;
 /// <para>If the file has a chain, etcd trusts only one certificate: the one that matches the key, or else the lowest of the chain. A
 /// warning names the others. If several certificates qualify, the cmdlet refuses. If the staging folder is that of an existing cluster
 /// that already trusts the CA, the cluster's other CAs stay trusted too.</para>
-/// <para>If you omit -KeyPath and -Key, the CA is treated as an external CA. You must then have the members' certificates signed
-/// outside EtcdHa.</para>
+/// <para>The files can be PEM, DER, PKCS#7 (.p7b) or PKCS#12 (.pfx). No certificate store or keychain is used.</para>
+/// <para>If you omit -KeyPath and -Key, the cmdlet uses the key in the certificate's file. If that file has none, the CA is treated as an
+/// external CA. You must then have the members' certificates signed outside EtcdHa.</para>
 /// </remarks>
 /// <example>
 /// <summary>Use your own CA</summary>
 /// <code>Import-EtcdCertificateAuthority ./ca.crt ./ca.key -Topology ./etcd.yaml</code>
 /// <para>Copies the files into the staging folder. The originals are kept.</para>
+/// </example>
+/// <example>
+/// <summary>Import a CA that Windows has exported</summary>
+/// <code>Import-EtcdCertificateAuthority ./etcd-ca.pfx -Passphrase (Read-Host -AsSecureString) -Topology ./etcd.yaml</code>
+/// <para>Imports the CA and its key, and leaves out the CAs above it.</para>
 /// </example>
 [Cmdlet(VerbsData.Import, "EtcdCertificateAuthority", SupportsShouldProcess = true, DefaultParameterSetName = FromFile)]
 [OutputType(typeof(EtcdCertificateAuthority))]
@@ -33,11 +38,11 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
 
     private readonly HashSet<string> _seen = [];
 
-    /// <summary>The path of the CA certificate, in PEM format. The file may also have the chain.</summary>
+    /// <summary>The path of the CA certificate (PEM, DER, .p7b or .pfx). The file may also have the chain and the key.</summary>
     [Parameter(Mandatory = true, Position = 0), Alias("Path", "CaPath"), ValidateNotNullOrEmpty]
     public string CertificatePath { get; set; } = "";
 
-    /// <summary>The path of the CA's unencrypted private key, in PEM format (PKCS#1, SEC1 or PKCS#8).</summary>
+    /// <summary>The path of the CA's private key (PEM, DER or .pfx).</summary>
     [Parameter(Position = 1, ParameterSetName = FromFile), ValidateNotNullOrEmpty]
     public string? KeyPath { get; set; }
 
@@ -46,6 +51,10 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = FromSecret)]
     public SecureString? Key { get; set; }
+
+    /// <summary>The passphrase (password) of a .pfx file or of an encrypted key.</summary>
+    [Parameter, Alias("Password")]
+    public SecureString? Passphrase { get; set; }
 
     /// <summary>
     /// The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. Specify this parameter
@@ -82,9 +91,8 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
             if (_seen.Add(staging) && this.ConfirmChange(staging, $"Import the certificate authority {certificate}"))
             {
                 StagedCa staged = new StagingFolder(staging).Ca;
-                EtcdCertificateAuthority ca = Key is null
-                    ? staged.Import(certificate, FilePaths.NewOrNull(this, KeyPath), DateTimeOffset.UtcNow, ReplaceCa)
-                    : staged.Import(certificate, SecretText.Utf8(Key), "the value of -Key", DateTimeOffset.UtcNow, ReplaceCa);
+                using SuppliedCa supplied = SuppliedCa.Read(certificate, FilePaths.NewOrNull(this, KeyPath), Key, Passphrase);
+                EtcdCertificateAuthority ca = staged.Import(supplied, DateTimeOffset.UtcNow, ReplaceCa);
                 foreach (string warning in staged.ImportWarnings)
                 {
                     WriteWarning(warning);

@@ -1,5 +1,7 @@
+using System.Security;
 using EtcdHa.Async;
 using EtcdHa.Completion;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
@@ -11,8 +13,9 @@ namespace EtcdHa.Commands;
 /// <summary>Validates and imports certificates that an external CA has signed.</summary>
 /// <remarks>
 /// <para>Before you run this cmdlet, create certificate signing requests with New-EtcdCertificateRequest and have your CA sign them. Also
-/// import the CA certificate with Import-EtcdCertificateAuthority. The files with the signed certificates must be in PEM format. A file can
-/// have any name and can contain several certificates. The cmdlet uses each certificate's public key to find the matching request.</para>
+/// import the CA certificate with Import-EtcdCertificateAuthority. The signed certificates can be PEM, DER, PKCS#7 (.p7b) or PKCS#12
+/// (.pfx) files. A file can have any name and can contain several certificates. The cmdlet uses each certificate's public key to find the
+/// matching request. It leaves out CA certificates and private keys.</para>
 /// <para>A certificate must be signed by the CA in the staging folder and be currently valid. It must also have the names and extended key
 /// usages that the topology requires. If a certificate does not meet these requirements, an error lists every problem, and no file is
 /// imported.</para>
@@ -50,7 +53,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>The paths of the signed certificates, in PEM format. Wildcards are allowed.</summary>
+    /// <summary>The paths of the signed certificates. Wildcards are allowed.</summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [SupportsWildcards, ValidateNotNullOrEmpty]
@@ -66,9 +69,23 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
     [Parameter]
     public SwitchParameter Force { get; set; }
 
+    /// <summary>The passphrase (password) of a .pfx file or of an encrypted key.</summary>
+    [Parameter, Alias("Password")]
+    public SecureString? Passphrase { get; set; }
+
+    /// <summary>
+    /// Members that the topology does not list yet, or lists with another address or other SANs. The cmdlet processes only these members,
+    /// and does not change the topology. The error CaKeyMissing shows the value to use.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty, MadeBy(typeof(NewEtcdMemberCommand))]
+    public EtcdMember[]? NewMember { get; set; }
+
     private protected override string Effect => "Import the member's certificates";
     private protected override StagingUse Staging => StagingUse.Needed;
     private protected override bool IsGuideStep => true;
+
+    private protected override IEnumerable<EtcdMember> Select(EtcdTopology topology)
+        => NewMember?.Select(TopologyRules.ValidateMemberOnHost) ?? base.Select(topology);
 
     private protected override void Collect()
     {
@@ -109,7 +126,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
             cancellationToken.ThrowIfCancellationRequested();
             pipeline.Attempt(file, () =>
             {
-                var signed = new SignedCertificates(staging, topology, file, now);
+                var signed = new SignedCertificates(staging, topology, file, now) { Files = new(Passphrase) };
                 signed.RequireImportable(members, Force, planned);
                 accepted.Add(signed);
             });
@@ -124,6 +141,12 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
         foreach (string warning in accepted.SelectMany(signed => signed.Warnings).Concat(staging.Ca.ChainWarnings(topology)))
         {
             pipeline.WriteWarning(warning);
+        }
+
+        CertificateDocument[] leftOut = [.. accepted.SelectMany(signed => signed.LeftOut).DistinctBy(other => other.Sha256)];
+        if (leftOut.Length > 0)
+        {
+            pipeline.WriteWarning($"These CAs were left out, because etcd would accept their clients too: {TrustedCas.List(leftOut)}.");
         }
 
         foreach (EtcdMemberCertificate certificate in imported)
@@ -141,7 +164,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
 
         // The output is in topology order, whatever the names of the files.
         ILookup<EtcdMember, EtcdMemberCertificate> certificates = imported.ToLookup(c => c.Member);
-        foreach (EtcdMember member in topology.Members.Where(certificates.Contains))
+        foreach (EtcdMember member in topology.Members.Union(members).Where(certificates.Contains))
         {
             pipeline.Attempt(member, () =>
             {

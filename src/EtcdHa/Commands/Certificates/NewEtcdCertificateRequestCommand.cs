@@ -1,4 +1,6 @@
 using EtcdHa.Async;
+using EtcdHa.Completion;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
 
@@ -16,6 +18,7 @@ namespace EtcdHa.Commands;
 /// its private key is missing or does not match the request. For an invalid request, the cmdlet reports an error that names the file and
 /// lists what is wrong. With -Reissue, the cmdlet instead creates a new key and request, and removes the certificate that was issued for
 /// the old key.</para>
+/// <para>An imported cluster needs -Reissue, because its keys are only on the hosts. The hosts are not changed.</para>
 /// </remarks>
 /// <parameter name="Member">The members for which keys and signing requests are created.</parameter>
 /// <example>
@@ -32,10 +35,20 @@ public sealed class NewEtcdCertificateRequestCommand : MemberCommand
     [Parameter]
     public SwitchParameter Reissue { get; set; }
 
+    /// <summary>
+    /// Members that the topology does not list yet, or lists with another address or other SANs. The cmdlet processes only these members,
+    /// and does not change the topology. The error CaKeyMissing shows the value to use.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty, MadeBy(typeof(NewEtcdMemberCommand))]
+    public EtcdMember[]? NewMember { get; set; }
+
     private protected override string Effect => "Create the member's keys and certificate requests";
     private protected override StagingUse Staging => StagingUse.Needed;
     private protected override bool IsGuideStep => true;
     private protected override bool RefusesEdits => true;
+
+    private protected override IEnumerable<EtcdMember> Select(EtcdTopology topology)
+        => NewMember?.Select(TopologyRules.ValidateMemberOnHost) ?? base.Select(topology);
 
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)

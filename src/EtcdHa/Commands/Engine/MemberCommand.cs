@@ -311,7 +311,7 @@ public abstract class MemberCommand : AsyncCmdlet
         return resolved;
     }
 
-    private IEnumerable<EtcdMember> Select(EtcdTopology topology)
+    private protected virtual IEnumerable<EtcdMember> Select(EtcdTopology topology)
     {
         if (Member is null)
         {

@@ -1,3 +1,4 @@
+using System.Security;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Restore;
@@ -146,10 +147,14 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
     public string[] ConfirmHost { get; set; } = [];
 
     /// <summary>
-    /// The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.
+    /// The path of the old CA's private key (PEM, DER or .pfx), if the staging folder lacks it. The CA certificate is read from the backup.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
     public string? CaKeyPath { get; set; }
+
+    /// <summary>The passphrase (password) of the file in -CaKeyPath.</summary>
+    [Parameter]
+    public SecureString? CaKeyPassphrase { get; set; }
 
     /// <summary>
     /// The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer
@@ -222,6 +227,7 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
             MayFinishUpgrade = FinishUpgrade,
             RollsBack = Rollback,
             CaKeyPath = CaKeyPath is null ? null : FilePaths.Existing(this, CaKeyPath, literal: true)[0],
+            CaKeyPassphrase = CaKeyPassphrase,
         };
     }
 

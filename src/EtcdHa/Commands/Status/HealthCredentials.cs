@@ -7,13 +7,15 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Commands;
 
 /// <summary>Finds the client certificate for a health check: in the given files, in the staging folder, or on a host.</summary>
-internal sealed class HealthCredentials(EtcdClientIdentity client, string? caPath, string? certificatePath, string? keyPath)
+internal sealed class HealthCredentials(
+    EtcdClientIdentity client, string? caPath, string? certificatePath, string? keyPath, OperatorFiles files)
 {
     public async Task<EtcdClientCredentials> ReadAsync(MemberWork work, ClusterHosts hosts, CancellationToken cancellationToken)
     {
         try
         {
-            return ClientCertificateFiles.Read(work.StagingPath, work.Topology, work.Member, client, caPath, certificatePath, keyPath);
+            return ClientCertificateFiles.Read(
+                work.StagingPath, work.Topology, work.Member, client, caPath, certificatePath, keyPath, files);
         }
         catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing && IsOnHosts(work))
         {

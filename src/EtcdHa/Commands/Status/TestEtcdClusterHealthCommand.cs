@@ -82,7 +82,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
     private const int ActivityId = 2379;
     private const string Activity = "Waiting for a healthy etcd cluster";
 
-    private HealthCredentials _credentials = new(EtcdClientIdentity.Healthcheck, null, null, null);
+    private HealthCredentials _credentials = new(EtcdClientIdentity.Healthcheck, null, null, null, new());
     private bool _waits;
     private SshConnectionLease? _connections;
 
@@ -136,23 +136,27 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
     [Parameter]
     public EtcdClientIdentity Client { get; set; } = EtcdClientIdentity.Healthcheck;
 
-    /// <summary>The path of the CA certificate, in PEM format. The default is the CA certificate in the staging folder.</summary>
+    /// <summary>The path of the CA certificate (PEM, DER or .p7b). The default is the CA certificate in the staging folder.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? CaPath { get; set; }
 
     /// <summary>
-    /// The path of the client certificate, in PEM format. By default, the certificate is read from the staging folder, and -Client
-    /// determines which certificate is read.
+    /// The path of the client certificate (PEM, DER, .p7b or .pfx). By default, the certificate is read from the staging folder, and
+    /// -Client determines which certificate is read.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? CertificatePath { get; set; }
 
     /// <summary>
-    /// The path of the client certificate's private key, in PEM format. By default, the key is read from the staging folder, and -Client
-    /// determines which key is read.
+    /// The path of the client certificate's private key (PEM, DER or .pfx). By default, the key is read from the file in -CertificatePath,
+    /// or else from the staging folder, where -Client determines which key is read.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? KeyPath { get; set; }
+
+    /// <summary>The passphrase (password) of a .pfx file or of an encrypted key.</summary>
+    [Parameter, Alias("Password")]
+    public SecureString? Passphrase { get; set; }
 
     /// <summary>
     /// The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys
@@ -187,7 +191,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
             }
 
             string? Absolute(string? path) => FilePaths.NewOrNull(this, path);
-            _credentials = new(Client, Absolute(CaPath), Absolute(CertificatePath), Absolute(KeyPath));
+            _credentials = new(Client, Absolute(CaPath), Absolute(CertificatePath), Absolute(KeyPath), new(Passphrase));
         });
     }
 

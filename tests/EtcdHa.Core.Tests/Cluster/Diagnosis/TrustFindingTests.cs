@@ -1,4 +1,5 @@
 using System.Text.Json;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
@@ -81,6 +82,17 @@ public sealed class TrustFindingTests
             {
                 ["infra0"] = new Dictionary<string, string> { [KubeadmCertificates.PeerName] = peer },
             }));
+    }
+
+    [Fact]
+    public void The_advice_for_an_expiring_company_CA_asks_for_a_new_CA_instead_of_creating_a_self_signed_one()
+    {
+        ClusterFacts facts = Trusting(Own.Pem);
+        facts = facts with { Now = Make.Now.AddDays(-1) + Make.TenYears, Staged = facts.Staged with { Ca = new(Own.Pem, Make.Now) } };
+
+        Proposal rotate = Assert.Single(Assert.Single(CertificateFindings.OfExpiring(facts)).Steps);
+
+        Assert.Equal(["CertificatePath", "KeyPath"], rotate.Arguments.Select(argument => argument.Name));
     }
 
     private static ClusterFacts Trusting(string cas, string intermediates = "")

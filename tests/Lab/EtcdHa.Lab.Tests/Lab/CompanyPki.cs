@@ -39,15 +39,25 @@ internal sealed class CompanyPki
         File.WriteAllText(Path.Combine(pki, "ca.key"), Text("etcd-ca.key"));
     }
 
-    /// <summary>Signs each request in the staging folder with the CA for etcd. Like many CAs, it appends the chain.</summary>
+    /// <summary>Signs each staged request with the CA for etcd. Like Windows, it returns a .p7b with the chain.</summary>
     public void SignRequests() => Run("""
         set -eu
         cd "$1"
+        rm -rf signed
         mkdir signed
         for request in $(find etcd-staging -name '*.csr'); do
-            openssl x509 -req -in "$request" -CA etcd-ca.crt -CAkey etcd-ca.key -days 365 -copy_extensions copy |
-                cat - chain.crt > "signed/$(echo "$request" | tr / -).crt"
+            openssl x509 -req -in "$request" -CA etcd-ca.crt -CAkey etcd-ca.key -days 365 -copy_extensions copy -out leaf.crt
+            openssl crl2pkcs7 -nocrl -certfile chain.crt -certfile leaf.crt -out "signed/$(echo "$request" | tr / -).p7b"
         done
+        """);
+
+    /// <summary>Renews the CA for etcd under its name, as a .crt and as a .pfx with the root and the passphrase <c>secret</c>.</summary>
+    public void IssueCa(string name, bool hasNewKey) => Run($"""
+        set -eu
+        cd "$1"
+        {(hasNewKey ? "openssl genrsa 2048" : "cat etcd-ca.key")} > {name}.key
+        openssl req -x509 -key {name}.key -days 4000 -subj '/CN=Corp etcd CA' -CA root.crt -CAkey root.key -out {name}.crt
+        openssl pkcs12 -export -inkey {name}.key -in {name}.crt -certfile root.crt -passout pass:secret -out {name}.pfx
         """);
 
     /// <summary>Checks whether the client certificate from the root can write to the member on a host.</summary>
