@@ -94,8 +94,8 @@ function New-EtcdProcess([string] $Program, [object] $Manifest) {
     $start = [Diagnostics.ProcessStartInfo] @{ FileName = $Program; RedirectStandardError = $true }
     foreach ($match in [regex]::Matches($Manifest.Content, '(?m)^ +- (--.+)$')) {
         $start.ArgumentList.Add($match.Groups[1].Value.
-            Replace("=$($Manifest.Topology.CertificatesDirectory)", "=$memberFolder/pki").
-            Replace("=$($Manifest.Topology.DataDirectory)", "=$memberFolder/data"))
+            Replace("=$($Manifest.Topology.CertificatesDir)", "=$memberFolder/pki").
+            Replace("=$($Manifest.Topology.DataDir)", "=$memberFolder/data"))
     }
 
     # etcd refuses to start if a variable such as ETCD_NAME conflicts with a flag. etcd 3.4 needs ETCD_UNSUPPORTED_ARCH on ARM.

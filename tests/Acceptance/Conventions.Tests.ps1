@@ -23,7 +23,7 @@ Describe 'The cmdlets' {
     It 'accept members as hashtables or CSV rows, and reject invalid ones' {
         $with = New-EtcdTopology @{ Name = 'infra0'; Address = '10.0.0.6'; SshTarget = @{ HostName = 'a.example'; Port = 2222 } }, infra1=10.0.0.7
         "$($with.Members)" | Should -Be 'infra0 infra1'
-        "$($with.Members[0].SshTarget)" | Should -Be 'a.example:2222'
+        "$($with.Members[0].Ssh)" | Should -Be 'a.example:2222'
         "$(('Name,IP', 'infra0,10.0.0.6', 'infra1,10.0.0.7' | ConvertFrom-Csv | New-EtcdTopology).Members)" | Should -Be 'infra0 infra1'
         { New-EtcdTopology @{ Name = 'infra0' } } | Should -Throw '*Address is missing*'
         $rows = 'Name,Address,ClientPort', 'infra0,10.0.0.6,', 'infra1,10.0.0.7,abc', 'infra2,10.0.0.8,' | ConvertFrom-Csv
@@ -36,7 +36,7 @@ Describe 'The cmdlets' {
 
     It 'accept SSH settings as a hashtable, which a separate parameter overrides' {
         $with = New-EtcdTopology infra0=10.0.0.6 -Ssh @{ UserName = 'ubuntu'; IdentityFile = './key'; JumpHost = 'bastion'; ConnectTimeout = '10s' } -SshUser ada
-        $with.Ssh.UserName | Should -Be 'ada'
+        $with.Ssh.User | Should -Be 'ada'
         $with.Ssh.IdentityFile | Should -Be (Join-Path $TestDrive key)
         (New-EtcdTopology infra0=10.0.0.6 -IdentityFile '~/.ssh/etcd').Ssh.IdentityFile | Should -Be '~/.ssh/etcd'
         $refusal = { New-EtcdTopology infra0=10.0.0.6 -IdentityFile "-----BEGIN`nsecret" } | Should -Throw '* 2 *' -PassThru

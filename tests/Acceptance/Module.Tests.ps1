@@ -131,7 +131,7 @@ Describe 'Without reachable hosts' {
     It 'no view of an SSH target shows its password' {
         $credential = [pscredential]::new('operator', (ConvertTo-SecureString 'Tr0ub4dor' -AsPlainText -Force))
         $target = New-EtcdSshTarget 10.0.0.6 -Credential $credential -SudoPassword $credential.Password
-        $target.UserName | Should -Be 'operator'
+        $target.User | Should -Be 'operator'
         $shown = "$target", ($target | Out-String), ($target | Format-List * | Out-String), ($target | ConvertTo-Json -Depth 4 -WarningAction SilentlyContinue)
         $shown -join "`n" | Should -Not -Match 'Tr0ub4dor'
         $shown[0] | Should -Match '10\.0\.0\.6'

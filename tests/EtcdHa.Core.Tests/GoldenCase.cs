@@ -102,11 +102,11 @@ internal sealed partial record GoldenCase(string Name)
                     PeerCertSans = config.PeerCertSans,
                 },
             ],
-            KeyAlgorithm = config.EncryptionAlgorithm is null
-                ? machine.KeyAlgorithm
+            EncryptionAlgorithm = config.EncryptionAlgorithm is null
+                ? machine.EncryptionAlgorithm
                 : KeyAlgorithmNames.Find(config.EncryptionAlgorithm)!.Value,
-            CertificateValidity = config.CertificateValidityPeriod ?? machine.CertificateValidity,
-            CaCertificateValidity = config.CaCertificateValidityPeriod ?? machine.CaCertificateValidity,
+            CertificateValidityPeriod = config.CertificateValidityPeriod ?? machine.CertificateValidityPeriod,
+            CaCertificateValidityPeriod = config.CaCertificateValidityPeriod ?? machine.CaCertificateValidityPeriod,
         };
     }
 

@@ -14,7 +14,7 @@ public sealed class ModelTests
     {
         var target = new EtcdSshTarget(text);
 
-        Assert.Equal((user, host, port), (target.UserName, target.HostName, target.Port));
+        Assert.Equal((user, host, port), (target.User, target.Host, target.Port));
         Assert.Equal(text, target.ToString());
     }
 

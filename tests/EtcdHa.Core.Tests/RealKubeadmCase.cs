@@ -40,7 +40,7 @@ internal sealed record RealKubeadmCase(string Name, EtcdTopology Topology, bool 
         EtcdTopology topology = Samples.GuideOnIPv6(kubeadm.ToString()) with
         {
             ImageRepository = "registry.example/mirror",
-            DataDirectory = "/srv/etcd",
+            DataDir = "/srv/etcd",
             InitialClusterToken = "golden",
             ServerCertSans = ["etcd.example.com", "192.0.2.1"],
             PeerCertSans = ["*.peers.example.com"],
@@ -50,9 +50,9 @@ internal sealed record RealKubeadmCase(string Name, EtcdTopology Topology, bool 
         // Only the v1beta4 API can repeat a flag or set the key type, the validity and variables.
         return !kubeadm.IsSince(31) ? topology : topology with
         {
-            KeyAlgorithm = kubeadm.IsSince(34) ? EtcdKeyAlgorithm.EcdsaP384 : EtcdKeyAlgorithm.EcdsaP256,
-            CertificateValidity = TimeSpan.FromDays(90),
-            CaCertificateValidity = TimeSpan.FromDays(1000),
+            EncryptionAlgorithm = kubeadm.IsSince(34) ? EtcdKeyAlgorithm.EcdsaP384 : EtcdKeyAlgorithm.EcdsaP256,
+            CertificateValidityPeriod = TimeSpan.FromDays(90),
+            CaCertificateValidityPeriod = TimeSpan.FromDays(1000),
             ExtraArgs = [.. topology.ExtraArgs, new("log-level", "warn"), new("log-level", "debug")],
             ExtraEnvs = [new("GOMAXPROCS", "2")],
         };

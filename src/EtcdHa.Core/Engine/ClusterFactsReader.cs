@@ -354,7 +354,7 @@ internal sealed class ClusterFactsReader(
         {
             ClusterId = topology.ClusterId ?? staged?.ClusterId,
             ClusterUid = topology.ClusterUid ?? staged?.ClusterUid,
-            InitialClusterToken = (topology.IsTokenGenerated ? staged ?? topology : topology).InitialClusterToken,
+            InitialClusterToken = (topology.InitialClusterTokenGenerated ? staged ?? topology : topology).InitialClusterToken,
 
             // Only a restore gets a topology whose recorded settings have not been read yet.
             BackupSchedule = Request is { Operation: ClusterOperation.Restore }
@@ -415,7 +415,7 @@ internal sealed class ClusterFactsReader(
         async Task<bool> AnswersAsync(string address, EtcdMember witness)
         {
             // The name selects the staged client certificate, and the SSH target is the start of a tunnel.
-            EtcdMember peer = new(topology.Members[0].Name, address) { SshTarget = witness.SshTargetOrDefault() };
+            EtcdMember peer = new(topology.Members[0].Name, address) { Ssh = witness.SshTargetOrDefault() };
             return (await etcd.CheckAsync(topology with { Members = [peer] }, cancellationToken))[0].ClusterId == facts.ClusterId;
         }
     }

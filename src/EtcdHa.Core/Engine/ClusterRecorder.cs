@@ -34,7 +34,7 @@ internal static class ClusterRecorder
             EtcdQuorum quorum = view.Quorum;
             IReadOnlyDictionary<EtcdMember, UidKey> keys =
                 await UidKey.ReadAllAsync(context.Etcd, quorum, context.Events.Verbose, cancellationToken);
-            bool hasQuorum = quorum.Serving > 0;
+            bool hasQuorum = quorum.Healthy > 0;
             bool isSameCluster = quorum.ClusterId == context.Topology.ClusterId;
             bool mayRecord = !LacksDisks(keys, locked.Zip(answers)) || history.BreakOf(quorum.ClusterId, keys) is not null;
             if (hasQuorum && isSameCluster && mayRecord)
@@ -130,7 +130,7 @@ internal static class ClusterRecorder
     /// </summary>
     public static void StageBreak(ClusterFacts facts)
     {
-        bool isUnsettled = facts.ListVerdict.Is(MemberListDoubt.Disputed) || facts.Topology.IsMemberListGuessed
+        bool isUnsettled = facts.ListVerdict.Is(MemberListDoubt.Disputed) || facts.Topology.MemberListGuessed
             || UnfinishedRule.IsRestoring(facts);
         if (facts is not { Break: { } found, Identity.Uid: { } uid } || isUnsettled || found.Timeline.Is(facts.Staged.Record?.Timeline))
         {

@@ -158,7 +158,7 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
     {
         // What fails from that host says nothing about the workstation's route, so the route's memory is not shared.
         var tunneled = new HealthProbe(new EtcdHealthClient(), new(Route.Connector, Route.Targets) { Order = RouteOrder.SshOnly });
-        EtcdMember endpoint = new(url.Host, url.Host) { ClientPort = url.Port, SshTarget = from };
+        EtcdMember endpoint = new(url.Host, url.Host) { ClientPort = url.Port, Ssh = from };
         return await tunneled.CheckAsync(
             topology with { ExtraArgs = [] }, endpoint, await AccessAsync(topology, cancellationToken), cancellationToken);
     }

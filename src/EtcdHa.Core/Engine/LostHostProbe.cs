@@ -56,7 +56,7 @@ internal sealed class LostHostProbe(EtcdTopology topology, IEtcdClusterClient et
         }
 
         limit.CancelAfter(AnswerTime);
-        EtcdMember peer = new(lost.Address, lost.Address) { SshTarget = via.SshTargetOrDefault(), ClientPort = lost.ClientPort };
+        EtcdMember peer = new(lost.Address, lost.Address) { Ssh = via.SshTargetOrDefault(), ClientPort = lost.ClientPort };
         if (await etcd.CallAsync(topology, peer, ReadClusterId(AnswerTime), limit.Token) != lost.ClusterId)
         {
             return null;

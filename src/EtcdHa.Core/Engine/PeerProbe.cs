@@ -31,7 +31,7 @@ internal sealed class PeerProbe(ClusterContext context, IEtcdHealthClient etcd, 
             return null;
         }
 
-        EtcdMember peer = new(address, address) { SshTarget = via.SshTargetOrDefault(), ClientPort = clientPort };
+        EtcdMember peer = new(address, address) { Ssh = via.SshTargetOrDefault(), ClientPort = clientPort };
         EtcdAccess access = new(credentials, Timeout);
         var probe = new HealthProbe(etcd, MemberUrl.IsLocalHost(address) ? Route with { Order = RouteOrder.SshOnly } : Route);
         EtcdEndpointHealth health = await probe.CheckAsync(context.Topology, peer, access, cancellationToken);

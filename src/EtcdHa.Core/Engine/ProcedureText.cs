@@ -50,7 +50,7 @@ internal static class ProcedureText
 
     private static string State(EtcdQuorum? cluster) => cluster?.HasQuorum switch
     {
-        true => $"The cluster has quorum: {cluster.Serving} of {cluster.Voters} voting members are healthy.",
+        true => $"The cluster has quorum: {cluster.Healthy} of {cluster.Voters} voting members are healthy.",
         false => "The cluster has no quorum.",
         null => "The state of the cluster could not be determined; run Get-EtcdMember.",
     };

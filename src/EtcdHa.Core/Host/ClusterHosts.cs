@@ -241,6 +241,6 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     // The name alone is not enough: while a member moves to a new host, both hosts have a connection.
     private sealed record HostKey(string Name, string Address, string? SshTarget)
     {
-        public static HostKey Of(EtcdMember member) => new(member.Name, member.Address, member.SshTarget?.ToString());
+        public static HostKey Of(EtcdMember member) => new(member.Name, member.Address, member.Ssh?.ToString());
     }
 }

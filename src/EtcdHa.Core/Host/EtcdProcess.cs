@@ -72,13 +72,13 @@ internal sealed record EtcdProcess(
         uptime
         deadline=$((up + 2))
         while uptime; [ "$up" -lt "$deadline" ]; do
-            [ -z "$(processes_of {PosixShell.Quote(topology.DataDirectory)} etcd)" ] || exit 0
+            [ -z "$(processes_of {PosixShell.Quote(topology.DataDir)} etcd)" ] || exit 0
             sleep 0.05
         done
         """);
 
     public static HostQuery<IReadOnlyList<EtcdProcess>> Query(EtcdTopology topology)
-        => new($"{Function}etcds {PosixShell.Quote(topology.DataDirectory)}", Read);
+        => new($"{Function}etcds {PosixShell.Quote(topology.DataDir)}", Read);
 
     /// <summary>A query for the user and the group of this process. The result is null if the process has exited.</summary>
     public HostQuery<UnixUser?> UserQuery => new(
@@ -94,7 +94,7 @@ internal sealed record EtcdProcess(
     /// </summary>
     public bool IsOf(EtcdTopology topology, EtcdMember member)
     {
-        bool willOpenData = !HoldsOtherData && !HasOtherView && Settings["data-dir"] == topology.DataDirectory;
+        bool willOpenData = !HoldsOtherData && !HasOtherView && Settings["data-dir"] == topology.DataDir;
         bool usesData = HoldsData || HasMountedData || willOpenData;
         return usesData || Ports.Contains(member.EffectiveClientPort(topology)) || Ports.Contains(member.EffectivePeerPort(topology));
     }

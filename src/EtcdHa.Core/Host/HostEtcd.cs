@@ -146,7 +146,7 @@ internal sealed record HostEtcd(
             return true;
         }
 
-        bool isOfTopology = next == topology.DataDirectory || Volumes.Same.Contains(next);
+        bool isOfTopology = next == topology.DataDir || Volumes.Same.Contains(next);
         if (IsDisplaced || Own.FirstOrDefault(etcd => etcd.HoldsOtherData) is not { } running)
         {
             return isOfTopology;

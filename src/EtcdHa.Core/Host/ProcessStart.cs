@@ -42,7 +42,7 @@ internal static class ProcessStart
 
     /// <summary>Whether etcd has been running since before the file was last modified.</summary>
     public static HostQuery<bool> IsEtcdOlderThan(string path, EtcdTopology topology)
-        => IsOlder(Script(topology.DataDirectory, Etcd), path);
+        => IsOlder(Script(topology.DataDir, Etcd), path);
 
     private static string Script(string directory, string program)
         => $"{ProcessScan.Functions}{Function}started {PosixShell.Join(directory, program)}";

@@ -57,7 +57,7 @@ internal sealed partial record RecentLog(IReadOnlyList<LogEvent> Events, TimeSpa
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
         string read = topology.ManagedBy == EtcdManager.Systemd
-            ? $"{ProcessScan.Functions}{EtcdUnit.JournalFunction}of_service\nservice_restarts {PosixShell.Quote(topology.DataDirectory)}"
+            ? $"{ProcessScan.Functions}{EtcdUnit.JournalFunction}of_service\nservice_restarts {PosixShell.Quote(topology.DataDir)}"
             : "of_pod";
         string script = $"{ShellScript.Load("recent-log.sh")}{{\nhost_time\n{read}\n}} 2>/dev/null || :";
         return new(script.ReplaceLineEndings("\n"), answer => Read(answer, answer.Of(etcd))) { Needs = [etcd, LastIntervention.Query] };

@@ -85,7 +85,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     private void Check(string pem, Request request, string ca, bool force, Dictionary<string, string> planned)
     {
         (EtcdMember member, CertificateProfile profile, CertificateKey? key) = request;
-        IReadOnlyList<string> Findings(string pem) => CertificateChecks.CheckLeaf(pem, key, ca, profile, topology.KeyAlgorithm, now);
+        IReadOnlyList<string> Findings(string pem) => CertificateChecks.CheckLeaf(pem, key, ca, profile, topology.EncryptionAlgorithm, now);
         if (Findings(pem) is [_, ..] findings)
         {
             string all = string.Join("; ", findings);

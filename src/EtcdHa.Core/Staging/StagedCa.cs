@@ -52,7 +52,8 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         }
 
         Task<PemWithKey> generating = Task.Run(
-            () => CertificateFactory.CreateCa(topology.KeyAlgorithm, now, topology.CaCertificateValidity, rules, folder.NewKey),
+            () => CertificateFactory.CreateCa(
+                topology.EncryptionAlgorithm, now, topology.CaCertificateValidityPeriod, rules, folder.NewKey),
             cancellationToken);
         using PemWithKey made = (await KeyGeneration.AllOrNone([generating]).OrDispose(cancellationToken).ConfigureAwait(false))[0];
 

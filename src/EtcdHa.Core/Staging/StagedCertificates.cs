@@ -192,10 +192,10 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             {
                 bool keepsKey = leaf.AwaitsCertificate && replacement != CertificateReplacement.All;
                 using PrivateKey key = (keepsKey ? folder.ReadKey(folder.KeyPath(member, leaf.Profile.Name), out _) : null)
-                    ?? folder.NewKey(topology.KeyAlgorithm);
+                    ?? folder.NewKey(topology.EncryptionAlgorithm);
                 CertificateProfile profile =
                     Renewed.TryGetValue(leaf.Profile.Name, out CertificateDocument? old) ? leaf.Profile.Renewing(old) : leaf.Profile;
-                return CertificateFactory.CreateLeaf(profile, issuer, key, now, topology.CertificateValidity, rules);
+                return CertificateFactory.CreateLeaf(profile, issuer, key, now, topology.CertificateValidityPeriod, rules);
             },
             cancellationToken))).ConfigureAwait(false);
     }
@@ -213,7 +213,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         bool lacksSans = names.Any(name => name.Value == member.Address) && leaf.Profile.RequiredNames.Except(names).Any();
         string?[] edits =
         [
-            CertificateChecks.WrongAlgorithm(certificate, topology.KeyAlgorithm),
+            CertificateChecks.WrongAlgorithm(certificate, topology.EncryptionAlgorithm),
             .. lacksSans ? ProfileComparison.Differences(certificate.Extensions, leaf.Profile, isStrict: false) : [],
         ];
         return leaf.Findings.All(finding => edits.Contains(finding));
@@ -271,7 +271,8 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         IReadOnlyList<string> findings = pem is null
             ? FindingsOfLoneKey(key, publicHalf)
             : CertificateChecks.CheckLeaf(
-                pem, compared, ca.CertificatePem, profile, keysWereRemoved ? null : topology.KeyAlgorithm, now, isInUse: keysWereRemoved);
+                pem, compared, ca.CertificatePem, profile, keysWereRemoved ? null : topology.EncryptionAlgorithm, now,
+                isInUse: keysWereRemoved);
         return new Leaf(profile, pem, publicHalf is not null, findings);
     }
 
@@ -287,11 +288,13 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             return [publicHalf.Problem!];
         }
 
-        return key.Algorithm == topology.KeyAlgorithm ? [] : [$"the private key has no certificate, and {WrongAlgorithm(key, topology)}"];
+        return key.Algorithm == topology.EncryptionAlgorithm
+            ? []
+            : [$"the private key has no certificate, and {WrongAlgorithm(key, topology)}"];
     }
 
     internal static string WrongAlgorithm(PrivateKey key, EtcdTopology topology)
-        => $"the key algorithm is {key.AlgorithmName}, but the topology specifies {topology.KeyAlgorithm.KubeadmName()}";
+        => $"the key algorithm is {key.AlgorithmName}, but the topology specifies {topology.EncryptionAlgorithm.KubeadmName()}";
 
     private void Refuse(StagedCa.Pair ca, Leaf[] leaves)
     {

@@ -54,7 +54,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     private PemWithKey Request(CertificateProfile profile, bool keepsKey)
     {
         using PrivateKey key = (keepsKey ? folder.ReadKey(folder.KeyPath(member, profile.Name), out _) : null)
-            ?? folder.NewKey(topology.KeyAlgorithm);
+            ?? folder.NewKey(topology.EncryptionAlgorithm);
         return CertificateFactory.CreateRequest(profile, key);
     }
 
@@ -112,7 +112,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             return $"{profile.KeyFile}: {problem}";
         }
 
-        if (key!.Algorithm != topology.KeyAlgorithm)
+        if (key!.Algorithm != topology.EncryptionAlgorithm)
         {
             return $"{profile.KeyFile}: {StagedCertificates.WrongAlgorithm(key, topology)}";
         }
@@ -133,7 +133,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
         Subject = new X500DistinguishedName(DistinguishedName.Of(profile)).Name,
         SubjectAlternativeName = [.. profile.DnsNames, .. profile.IPAddresses.Select(a => a.ToString())],
         ExtendedKeyUsage = profile.ExtendedKeyUsages,
-        KeyAlgorithm = topology.KeyAlgorithm,
+        KeyAlgorithm = topology.EncryptionAlgorithm,
         Status = status,
     };
 

@@ -75,7 +75,7 @@ internal static class TopologyFiles
         {
             Ssh = MapOptions(topology.Ssh),
             ControlPlane = topology.ControlPlane?.Select(MapTarget).ToArray(),
-            Members = [.. topology.Members.Select(m => m with { SshTarget = m.SshTarget is null ? null : MapTarget(m.SshTarget) })],
+            Members = [.. topology.Members.Select(m => m with { Ssh = m.Ssh is null ? null : MapTarget(m.Ssh) })],
         };
     }
 
@@ -169,5 +169,5 @@ internal static class TopologyFiles
 
     // A token that has already been generated is exported as an ordinary, fixed value.
     private static EtcdTopology Exported(EtcdTopology topology)
-        => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
+        => topology with { InitialClusterTokenGenerated = topology is { InitialClusterToken: null, InitialClusterTokenGenerated: true } };
 }

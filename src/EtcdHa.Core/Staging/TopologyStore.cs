@@ -103,7 +103,7 @@ internal static class TopologyStore
         {
             CaKeyHost = WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
             ClusterUid = file.ClusterUid ?? topology.ClusterUid,
-            IsMemberListGuessed = topology.IsMemberListGuessed && (file.IsMemberListGuessed || !HasSameAddresses(file, topology)),
+            MemberListGuessed = topology.MemberListGuessed && (file.MemberListGuessed || !HasSameAddresses(file, topology)),
         };
 
         // An earlier command may have been unable to write the ID to the file.
@@ -122,7 +122,7 @@ internal static class TopologyStore
         {
             ClusterId = file.ClusterId,
             InitialClusterToken = IsTokenPending(file) ? topology.InitialClusterToken : file.InitialClusterToken,
-            IsTokenGenerated = file.IsTokenGenerated,
+            InitialClusterTokenGenerated = file.InitialClusterTokenGenerated,
         };
     }
 
@@ -159,7 +159,7 @@ internal static class TopologyStore
             throw new EtcdStagingException(EtcdError.StagingClusterIdMismatch, stagingPath, staged.ClusterId, topology.ClusterId, refresh);
         }
 
-        if (!topology.IsTokenGenerated || staged.InitialClusterToken is not { } token)
+        if (!topology.InitialClusterTokenGenerated || staged.InitialClusterToken is not { } token)
         {
             throw new EtcdStagingException(EtcdError.StagingTokenMismatch, stagingPath, NameOf(staged), NameOf(topology), refresh);
         }
@@ -172,7 +172,7 @@ internal static class TopologyStore
     /// <summary>Like <see cref="WithStaged"/>, but takes nothing from a guess, which an import replaces.</summary>
     /// <inheritdoc cref="WithStaged" path="/exception"/>
     public static EtcdTopology WithStagedUnlessGuessed(EtcdTopology topology, string stagingPath)
-        => FindStaged(stagingPath) is { IsMemberListGuessed: true } guess && SharesAddress(guess, topology)
+        => FindStaged(stagingPath) is { MemberListGuessed: true } guess && SharesAddress(guess, topology)
             ? topology
             : WithStaged(topology, stagingPath);
 
@@ -199,7 +199,7 @@ internal static class TopologyStore
         EtcdTopology current = topology with
         {
             ControlPlane = controlPlane.ControlPlane,
-            ControlPlaneCertificatesDirectory = controlPlane.ControlPlaneCertificatesDirectory,
+            ControlPlaneCertificatesDir = controlPlane.ControlPlaneCertificatesDir,
             BackupSchedule = file?.BackupSchedule ?? staged?.BackupSchedule,
         };
         return current == topology ? topology : current;
@@ -221,7 +221,7 @@ internal static class TopologyStore
     public static EtcdTopology WithRecorded(EtcdTopology topology, EtcdTopology file)
     {
         bool takesToken =
-            topology is { IsTokenGenerated: true, ClusterId: null } && (file.InitialClusterToken ?? file.ClusterId) is not null;
+            topology is { InitialClusterTokenGenerated: true, ClusterId: null } && (file.InitialClusterToken ?? file.ClusterId) is not null;
         bool isEditOfFile = topology.Path == file.Path && topology.ClusterId == file.ClusterId;
         bool hasOtherToken = !takesToken && topology.InitialClusterToken != file.InitialClusterToken;
         bool hasOtherName = topology.ClusterId is null && topology.Name != file.Name;
@@ -233,12 +233,12 @@ internal static class TopologyStore
         return WithCaKeyHost(topology, file) with
         {
             InitialClusterToken = file.InitialClusterToken,
-            IsTokenGenerated = takesToken ? file.IsTokenGenerated : topology.IsTokenGenerated,
+            InitialClusterTokenGenerated = takesToken ? file.InitialClusterTokenGenerated : topology.InitialClusterTokenGenerated,
             ClusterId = topology.ClusterId ?? file.ClusterId,
             ClusterUid = topology.ClusterUid ?? file.ClusterUid,
-            IsMemberListGuessed = topology.ClusterId is null ? file.IsMemberListGuessed : topology.IsMemberListGuessed,
+            MemberListGuessed = topology.ClusterId is null ? file.MemberListGuessed : topology.MemberListGuessed,
             ControlPlane = topology.ControlPlane ?? file.ControlPlane,
-            ControlPlaneCertificatesDirectory = (topology.ControlPlane is null ? file : topology).ControlPlaneCertificatesDirectory,
+            ControlPlaneCertificatesDir = (topology.ControlPlane is null ? file : topology).ControlPlaneCertificatesDir,
             BackupSchedule = topology.BackupSchedule ?? file.BackupSchedule,
         };
     }
@@ -308,10 +308,11 @@ internal static class TopologyStore
 
     // The staged copy does not record whether an existing token was generated or specified.
     internal static string StagedText(EtcdTopology topology)
-        => TopologyFile.Write(topology with { IsTokenGenerated = IsTokenPending(topology) });
+        => TopologyFile.Write(topology with { InitialClusterTokenGenerated = IsTokenPending(topology) });
 
     // Whether the topology's initial-cluster-token is still to be generated.
-    internal static bool IsTokenPending(EtcdTopology topology) => topology is { InitialClusterToken: null, IsTokenGenerated: true };
+    internal static bool IsTokenPending(EtcdTopology topology)
+        => topology is { InitialClusterToken: null, InitialClusterTokenGenerated: true };
 
     private static string NameOf(EtcdTopology topology)
         => topology.InitialClusterToken ?? (IsTokenPending(topology) ? "a new token" : TopologyFile.NoToken);

@@ -26,7 +26,7 @@ public sealed record EtcdQuorum : ICompactJson
     public int Voters => Members.Count(m => !m.IsLearner);
 
     /// <summary>The number of healthy voting members.</summary>
-    public int Serving => Count(EtcdServingState.Serving);
+    public int Healthy => Count(EtcdServingState.Serving);
 
     /// <summary>The number of voting members that could not be queried.</summary>
     public int Unknown => Count(EtcdServingState.Unknown);
@@ -35,18 +35,18 @@ public sealed record EtcdQuorum : ICompactJson
     public int Quorum => (Voters / 2) + 1;
 
     /// <summary>Whether the cluster has quorum; null if unknown.</summary>
-    public bool? HasQuorum => Serving switch
+    public bool? HasQuorum => Healthy switch
     {
         // A healthy member has answered a linearizable read, which needs a quorum.
         > 0 => true,
-        _ when Serving + Unknown < Quorum => false,
+        _ when Healthy + Unknown < Quorum => false,
         _ => null,
     };
 
     /// <summary>
     /// How many more members can fail before the cluster loses quorum. Members that could not be queried count as failed.
     /// </summary>
-    public int FaultTolerance => Math.Max(0, Serving - Quorum);
+    public int FaultTolerance => Math.Max(0, Healthy - Quorum);
 
     /// <summary>The name of the leader; null if there is no leader or no member reported one.</summary>
     public string? Leader => Members.FirstOrDefault(m => m.IsLeader)?.Name;
@@ -56,7 +56,7 @@ public sealed record EtcdQuorum : ICompactJson
 
     /// <summary>The quorum status in one sentence.</summary>
     public string Summary
-        => string.Create(CultureInfo.InvariantCulture, $"{Serving} of {Voters} healthy, quorum {Quorum}: {DescribeTolerance()}");
+        => string.Create(CultureInfo.InvariantCulture, $"{Healthy} of {Voters} healthy, quorum {Quorum}: {DescribeTolerance()}");
 
     /// <summary>Returns the quorum status in one sentence (<see cref="Summary"/>).</summary>
     public override string ToString() => Summary;

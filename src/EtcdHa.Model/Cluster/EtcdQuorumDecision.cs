@@ -22,7 +22,7 @@ public sealed record EtcdQuorumDecision : ICompactJson, IEtcdTestResult
     public required int Voters { get; init; }
 
     /// <summary>The number of voting members that are healthy now.</summary>
-    public required int Serving { get; init; }
+    public required int Healthy { get; init; }
 
     /// <summary>The number of voting members that are certain to stay healthy if the action is carried out.</summary>
     public required int Remaining { get; init; }

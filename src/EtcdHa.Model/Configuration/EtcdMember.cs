@@ -44,7 +44,7 @@ public sealed record EtcdMember : ICompactJson
     /// <summary>
     /// How to connect to the member's host over SSH. If null, EtcdHa connects to the member's IP address with the topology's SSH settings.
     /// </summary>
-    public EtcdSshTarget? SshTarget { get; init; }
+    public EtcdSshTarget? Ssh { get; init; }
 
     /// <summary>The client port; null to use the topology's client port.</summary>
     public int? ClientPort { get; init; }
@@ -73,7 +73,7 @@ public sealed record EtcdMember : ICompactJson
         = IndexedList.Empty<EtcdEnvironmentVariable>();
 
     /// <summary>The default flags that this member's manifest must not have, in addition to those in the topology.</summary>
-    public IReadOnlyList<string> OmittedArgs { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
+    public IReadOnlyList<string> OmitArgs { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>The patches for this member's manifest. They are applied after the topology's patches.</summary>
     public IReadOnlyList<EtcdPatch> Patches { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdPatch>();
@@ -89,8 +89,8 @@ public sealed record EtcdMember : ICompactJson
 
     private object?[] Values =>
     [
-        Name, Address, DnsName, SshTarget, ClientPort, PeerPort, MetricsPort, ServerCertSans, PeerCertSans, ExtraArgs, ExtraEnvs, Kubelet,
-        OmittedArgs, Patches, UnknownSettings,
+        Name, Address, DnsName, Ssh, ClientPort, PeerPort, MetricsPort, ServerCertSans, PeerCertSans, ExtraArgs, ExtraEnvs, Kubelet,
+        OmitArgs, Patches, UnknownSettings,
     ];
 
     /// <summary>Returns whether two members have equal properties. If either member has no address, only the names are compared.</summary>

@@ -2,11 +2,11 @@ namespace EtcdHa;
 
 /// <summary>A change to the etcd static pod manifest, in one of the formats of kubeadm's <c>--patches</c> option.</summary>
 /// <param name="Type">The format of the patch.</param>
-/// <param name="Content">The patch as JSON: an array for <see cref="EtcdPatchType.Json"/>, and otherwise an object.</param>
-public sealed record EtcdPatch(EtcdPatchType Type, string Content) : ICompactJson
+/// <param name="Patch">The patch as JSON: an array for <see cref="EtcdPatchType.Json"/>, and otherwise an object.</param>
+public sealed record EtcdPatch(EtcdPatchType Type, string Patch) : ICompactJson
 {
     /// <summary>Returns the type and the content.</summary>
-    public override string ToString() => $"{Type}: {Content}";
+    public override string ToString() => $"{Type}: {Patch}";
 }
 
 /// <summary>The patch formats of kubeadm and kubectl.</summary>

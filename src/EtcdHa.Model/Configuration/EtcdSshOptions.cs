@@ -8,7 +8,7 @@ namespace EtcdHa;
 public abstract record EtcdSshOptions : ICompactJson
 {
     /// <summary>The user to log in as; by default the current user.</summary>
-    public string? UserName { get; init; }
+    public string? User { get; init; }
 
     /// <summary>TCP port of sshd; by default 22.</summary>
     public int? Port { get; init; }

@@ -17,7 +17,7 @@ public sealed record EtcdSshSettings : EtcdSshOptions
     {
     }
 
-    /// <summary>Returns the SSH settings that are set, as a text such as <c>UserName=ubuntu; JumpHost=bastion</c>.</summary>
+    /// <summary>Returns the SSH settings that are set, as a text such as <c>User=ubuntu; JumpHost=bastion</c>.</summary>
     public override string ToString() => string.Join("; ", typeof(EtcdSshOptions).GetProperties()
         .Select(property => (property.Name, Value: property.GetValue(this)))
         .Where(setting => setting.Value is not null).Select(setting => $"{setting.Name}={setting.Value}"));

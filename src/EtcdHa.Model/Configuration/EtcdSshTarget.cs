@@ -21,9 +21,9 @@ public sealed record EtcdSshTarget : EtcdSshOptions
     /// a user, the name of the current local user is used.</param>
     public EtcdSshTarget(string hostName, int? port, string? userName)
     {
-        HostName = hostName;
+        Host = hostName;
         Port = port;
-        UserName = userName;
+        User = userName;
     }
 
     /// <summary>Parses <c>[user@]host[:port]</c>.</summary>
@@ -36,7 +36,7 @@ public sealed record EtcdSshTarget : EtcdSshOptions
         int at = rest.LastIndexOf('@');
         if (at >= 0)
         {
-            UserName = rest[..at];
+            User = rest[..at];
             rest = rest[(at + 1)..];
         }
 
@@ -45,17 +45,17 @@ public sealed record EtcdSshTarget : EtcdSshOptions
         bool portValid = port is null
             || (int.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number is >= 1 and <= 65535);
         bool hostValid = host.Length > 0 && !host.Any(c => char.IsWhiteSpace(c) || c is '/' or '\'' or ',');
-        if (!hostValid || !portValid || UserName?.Length == 0)
+        if (!hostValid || !portValid || User?.Length == 0)
         {
             throw new EtcdTopologyException(EtcdError.SshTargetInvalid, target);
         }
 
-        HostName = host;
+        Host = host;
         Port = port is null ? null : number;
     }
 
     /// <summary>An IPv4 or IPv6 address (without brackets), a DNS name, or a host alias from <c>~/.ssh/config</c>.</summary>
-    public string HostName { get; init; }
+    public string Host { get; init; }
 
     /// <summary>
     /// The host key fingerprint for <see cref="EtcdHostKeyPolicy.Pinned"/>: <c>SHA256:…</c>, as <c>ssh-keygen -lf</c> prints it.
@@ -63,7 +63,7 @@ public sealed record EtcdSshTarget : EtcdSshOptions
     public string? HostKeyFingerprint { get; init; }
 
     /// <summary>
-    /// The login password of <see cref="EtcdSshOptions.UserName"/>; null to skip password authentication. The password is kept in memory
+    /// The login password of <see cref="EtcdSshOptions.User"/>; null to skip password authentication. The password is kept in memory
     /// and never written to a topology file.
     /// </summary>
     public SecureString? Password { get; init; }
@@ -83,8 +83,8 @@ public sealed record EtcdSshTarget : EtcdSshOptions
     /// <summary>Returns <c>[user@]host[:port]</c>. The port is included only if it was specified.</summary>
     public override string ToString()
     {
-        string user = UserName is null ? "" : UserName + "@";
-        string host = HostName.Contains(':', StringComparison.Ordinal) && Port is not null ? $"[{HostName}]" : HostName;
+        string user = User is null ? "" : User + "@";
+        string host = Host.Contains(':', StringComparison.Ordinal) && Port is not null ? $"[{Host}]" : Host;
         return Port is null ? user + host : string.Create(CultureInfo.InvariantCulture, $"{user}{host}:{Port}");
     }
 

@@ -63,10 +63,10 @@ public sealed record EtcdTopology : ICompactJson
     public string? ImageDigest { get; init; }
 
     /// <summary>The absolute path of etcd's data directory on the hosts.</summary>
-    public string DataDirectory { get; init; } = DefaultDataDirectory;
+    public string DataDir { get; init; } = DefaultDataDirectory;
 
     /// <summary>The absolute path of the certificates directory on the hosts.</summary>
-    public string CertificatesDirectory { get; init; } = DefaultCertificatesDirectory;
+    public string CertificatesDir { get; init; } = DefaultCertificatesDirectory;
 
     /// <summary>The default client port of the members.</summary>
     public int ClientPort { get; init; } = 2379;
@@ -78,13 +78,13 @@ public sealed record EtcdTopology : ICompactJson
     public int MetricsPort { get; init; } = 2381;
 
     /// <summary>The key algorithm of the CA and of every leaf certificate.</summary>
-    public EtcdKeyAlgorithm KeyAlgorithm { get; init; } = EtcdKeyAlgorithm.Rsa2048;
+    public EtcdKeyAlgorithm EncryptionAlgorithm { get; init; } = EtcdKeyAlgorithm.Rsa2048;
 
     /// <summary>Validity of leaf certificates; kubeadm's default is 8760 h.</summary>
-    public TimeSpan CertificateValidity { get; init; } = TimeSpan.FromHours(8760);
+    public TimeSpan CertificateValidityPeriod { get; init; } = TimeSpan.FromHours(8760);
 
     /// <summary>How long the CA certificate is valid. kubeadm's default is 87600 hours (10 years).</summary>
-    public TimeSpan CaCertificateValidity { get; init; } = TimeSpan.FromHours(87600);
+    public TimeSpan CaCertificateValidityPeriod { get; init; } = TimeSpan.FromHours(87600);
 
     /// <summary>
     /// The name of the member whose host stores the CA's private key, or <c>none</c> if no host stores the key. If the value is null when a
@@ -116,7 +116,7 @@ public sealed record EtcdTopology : ICompactJson
         = IndexedList.Empty<EtcdEnvironmentVariable>();
 
     /// <summary>The names of flags that kubeadm sets by default, and that the manifests must not have, such as snapshot-count.</summary>
-    public IReadOnlyList<string> OmittedArgs { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
+    public IReadOnlyList<string> OmitArgs { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>The patches that are applied, in this order, to every member's manifest.</summary>
     public IReadOnlyList<EtcdPatch> Patches { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdPatch>();
@@ -151,7 +151,7 @@ public sealed record EtcdTopology : ICompactJson
     /// generated token if the staging folder already has a token for the same members, and use the stored token instead. Repeating an
     /// installation therefore produces the same files.
     /// </summary>
-    public bool IsTokenGenerated { get; init; }
+    public bool InitialClusterTokenGenerated { get; init; }
 
     /// <summary>
     /// The cluster's ID, in lower-case hex as etcdctl prints it; null if the cluster has not been installed yet. EtcdHa records the ID when
@@ -169,7 +169,7 @@ public sealed record EtcdTopology : ICompactJson
     /// <summary>
     /// Whether an import found no proof of the member list, so the cluster may have other members. A restore then needs -ConfirmMemberList.
     /// </summary>
-    public bool IsMemberListGuessed { get; init; }
+    public bool MemberListGuessed { get; init; }
 
     /// <summary>The default SSH settings for members whose SSH target does not override them.</summary>
     public EtcdSshSettings Ssh { get; init; } = new();
@@ -181,7 +181,7 @@ public sealed record EtcdTopology : ICompactJson
     public IReadOnlyList<EtcdSshTarget>? ControlPlane { get; init => field = IndexedList.Of(value); }
 
     /// <summary>The absolute path of the certificates directory on the control plane hosts.</summary>
-    public string ControlPlaneCertificatesDirectory { get; init; } = DefaultCertificatesDirectory;
+    public string ControlPlaneCertificatesDir { get; init; } = DefaultCertificatesDirectory;
 
     /// <summary>
     /// The schedule on which the hosts take backups. If null, the schedule recorded in the staging folder is used, if there is one.

@@ -15,7 +15,7 @@ public sealed record EtcdMembershipChange : EtcdMemberResult
     public required int Voters { get; init; }
 
     /// <summary>The number of healthy voting members after the membership change.</summary>
-    public required int Serving { get; init; }
+    public required int Healthy { get; init; }
 
     /// <summary>How long the membership change took, including the checks of the cluster before and after it.</summary>
     public required TimeSpan Duration { get; init; }

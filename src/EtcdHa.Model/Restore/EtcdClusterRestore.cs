@@ -44,7 +44,7 @@ public sealed record EtcdClusterRestore : ICompactJson
     public required int Voters { get; init; }
 
     /// <summary>The number of voting members that are healthy after the restore.</summary>
-    public required int Serving { get; init; }
+    public required int Healthy { get; init; }
 
     /// <summary>The duration of the restore, from the first inspection of the hosts to the final verification.</summary>
     public required TimeSpan Duration { get; init; }

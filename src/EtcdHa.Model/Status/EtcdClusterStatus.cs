@@ -19,7 +19,7 @@ public sealed record EtcdClusterStatus : ICompactJson
     public required EtcdQuorum Quorum { get; init; }
 
     /// <summary>The number of healthy voting members.</summary>
-    public int Healthy => Quorum.Serving;
+    public int Healthy => Quorum.Healthy;
 
     /// <summary>The number of voting members.</summary>
     public int Voters => Quorum.Voters;

@@ -8,6 +8,6 @@ public sealed class MemberHostCompleter : SshHostCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)
         => MemberCompleter.Members(bound, command)
-            .Select(member => (member.SshTarget?.HostName ?? member.Address, $"Host of {member}"))
+            .Select(member => (member.Ssh?.Host ?? member.Address, $"Host of {member}"))
             .Concat(base.Values(bound, command));
 }

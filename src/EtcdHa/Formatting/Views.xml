@@ -21,7 +21,7 @@
     <Column>Name</Column>
     <Column>Address</Column>
     <Column>DnsName</Column>
-    <Column As="OrDefault">SshTarget</Column>
+    <Column As="OrDefault">Ssh</Column>
     <Column As="Settings">ExtraArgs</Column>
   </Table>
   <List Type="EtcdTopology">
@@ -31,14 +31,14 @@
     <Column>KubernetesVersion</Column>
     <Column>KubeadmApiVersion</Column>
     <Column Row="Image">ImageTag</Column>
-    <Column>DataDirectory</Column>
-    <Column>CertificatesDirectory</Column>
+    <Column>DataDir</Column>
+    <Column>CertificatesDir</Column>
     <Column>ClientPort</Column>
     <Column>PeerPort</Column>
     <Column>MetricsPort</Column>
-    <Column As="Algorithm">KeyAlgorithm</Column>
-    <Column As="Duration">CertificateValidity</Column>
-    <Column As="Duration">CaCertificateValidity</Column>
+    <Column As="Algorithm">EncryptionAlgorithm</Column>
+    <Column As="Duration">CertificateValidityPeriod</Column>
+    <Column As="Duration">CaCertificateValidityPeriod</Column>
     <Column Row="Token">InitialClusterToken</Column>
     <Column As="Ssh">Ssh</Column>
     <Column As="Settings" Optional="true">ExtraArgs</Column>
@@ -47,9 +47,9 @@
     <Column As="Joined" Optional="true">PeerCertSans</Column>
   </List>
   <Table Type="EtcdSshTarget">
-    <Column>HostName</Column>
+    <Column>Host</Column>
     <Column As="OrDefault" Align="Right">Port</Column>
-    <Column As="OrDefault">UserName</Column>
+    <Column As="OrDefault">User</Column>
     <Column As="OrDefault">HostKeyPolicy</Column>
     <Column As="OrDefault">JumpHost</Column>
     <Column As="OrDefault">IdentityFile</Column>
@@ -174,7 +174,7 @@
     <Column>Member</Column>
     <Column>Status</Column>
     <Column>MemberId</Column>
-    <Column Align="Right" Label="Healthy">Serving</Column>
+    <Column Align="Right">Healthy</Column>
     <Column Align="Right">Voters</Column>
     <Column As="Took" Align="Right">Duration</Column>
   </Table>
@@ -260,7 +260,7 @@
   <List Type="EtcdQuorum">
     <Column Tone="true">HasQuorum</Column>
     <Column>Voters</Column>
-    <Column Label="Healthy">Serving</Column>
+    <Column>Healthy</Column>
     <Column>Quorum</Column>
     <Column>FaultTolerance</Column>
     <Column>Leader</Column>

@@ -42,10 +42,10 @@ internal sealed class RunningCluster : IAsyncDisposable
 
         // A member on loopback has no default SSH target.
         EtcdMember[] members =
-            [.. Enumerable.Range(0, size).Select(i => new EtcdMember($"infra{i}", $"{net}.{i + 2}") { SshTarget = new($"{net}.{i + 2}") })];
+            [.. Enumerable.Range(0, size).Select(i => new EtcdMember($"infra{i}", $"{net}.{i + 2}") { Ssh = new($"{net}.{i + 2}") })];
         Topology = Make.Topology(members: members) with
         {
-            KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
+            EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
             PeerCertSans = peerHost is null ? [] : [peerHost],
         };
     }
@@ -185,7 +185,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         DateTimeOffset then = DateTimeOffset.UtcNow.AddDays(-1);
         Directory.Delete(StagingPath, recursive: true);
-        await Folder.Ca.EnsureAsync(Topology with { CaCertificateValidity = TimeSpan.FromHours(1) }, then, Token);
+        await Folder.Ca.EnsureAsync(Topology with { CaCertificateValidityPeriod = TimeSpan.FromHours(1) }, then, Token);
         foreach (EtcdMember member in Topology.Members)
         {
             await StageAsync(member, then);

@@ -41,9 +41,9 @@ internal sealed class TestCluster : IAsyncDisposable
         {
             KubernetesVersion = "v1.36.3",
             Members = [.. hosts.Select((_, i) => new EtcdMember($"infra{i}", $"10.0.0.{6 + i}"))],
-            KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
-            DataDirectory = $"/var/lib/etcd-{Guid.NewGuid():N}",
-            IsTokenGenerated = true,
+            EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
+            DataDir = $"/var/lib/etcd-{Guid.NewGuid():N}",
+            InitialClusterTokenGenerated = true,
         };
         Hosts = Connections();
     }
@@ -111,7 +111,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
         StopEtcd(member);
         _etcds[member] = this[member].Start(
-            [program, "-c", "read -r line; :", "etcd", $"--name={member}", $"--data-dir={Topology.DataDirectory}", .. more]);
+            [program, "-c", "read -r line; :", "etcd", $"--name={member}", $"--data-dir={Topology.DataDir}", .. more]);
     }
 
     /// <summary>From now on, restarts a member's etcd whenever its manifest changes, as the kubelet does.</summary>

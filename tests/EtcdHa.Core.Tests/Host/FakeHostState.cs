@@ -22,7 +22,7 @@ internal static class FakeHostState
         byte[] record = [0x08, 1, 0x10, .. Varint(checksum), 0x1A, (byte)data.Length, .. data];
         byte[] length = new byte[8];
         BinaryPrimitives.WriteInt64LittleEndian(length, record.Length);
-        string folder = Directory.CreateDirectory(host[topology.DataDirectory + "/member/wal"]).FullName;
+        string folder = Directory.CreateDirectory(host[topology.DataDir + "/member/wal"]).FullName;
         File.WriteAllBytes(Path.Combine(folder, "0.wal"), [.. length, .. record]);
     }
 

@@ -31,12 +31,12 @@ public sealed partial class ShellTextTests
         { "restart", UnitRestart.Script(Hostile, isEnabled: false, isVerifiedLater: false) },
         { "wait", UnitRestart.WaitScript(Hostile, TimeSpan.FromSeconds(5), new("host", $"since|{Hostile}\nwait_for|{Hostile}")) },
         { "placement", HostPlacement.Script(Changes(), State(), "0123456789ABCDEF").Script },
-        { "data directory", DataDirectoryState.Query(Samples.Guide() with { DataDirectory = Hostile }, Samples.Guide().Members[0]).Script },
-        { "etcds", EtcdProcess.Query(Samples.Guide() with { DataDirectory = Hostile }).Script },
+        { "data directory", DataDirectoryState.Query(Samples.Guide() with { DataDir = Hostile }, Samples.Guide().Members[0]).Script },
+        { "etcds", EtcdProcess.Query(Samples.Guide() with { DataDir = Hostile }).Script },
         {
             "backup",
             BackupScript.For(
-                Samples.Guide() with { DataDirectory = Hostile, CertificatesDirectory = Hostile }, Samples.Guide().Members[0], new())
+                Samples.Guide() with { DataDir = Hostile, CertificatesDir = Hostile }, Samples.Guide().Members[0], new())
         },
         { "lock", HostLockScript.Wrap(Run(), false, Hostile, Hostile, [Hostile], "true\n") },
         { "lock taken", HostLockScript.Acquire(Run(), true) },

@@ -54,7 +54,7 @@ public sealed class CertificateRequestTests : IDisposable
         string version, EtcdKeyAlgorithm algorithm, string subject)
     {
         await OpenSsl.RequireAsync();
-        EtcdTopology topology = _topology with { KubernetesVersion = version, KeyAlgorithm = algorithm };
+        EtcdTopology topology = _topology with { KubernetesVersion = version, EncryptionAlgorithm = algorithm };
         IReadOnlyList<EtcdCertificateRequest> requests =
             await _staging.Requests(topology, Infra0).EnsureAsync(CertificateReplacement.None, default);
         string server = (await OpenSsl.RunAsync("req", "-in", requests[0].Path, "-noout", "-text", "-verify", "-nameopt", "oneline"))!;
@@ -97,7 +97,7 @@ public sealed class CertificateRequestTests : IDisposable
     public async Task Existing_CSRs_with_other_SANs_or_another_key_algorithm_are_refused()
     {
         await Ensure();
-        EtcdTopology changed = _topology with { ServerCertSans = ["infra0.example.com"], KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP384 };
+        EtcdTopology changed = _topology with { ServerCertSans = ["infra0.example.com"], EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP384 };
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(
             () => _staging.Requests(changed, Infra0).EnsureAsync(CertificateReplacement.None, default));
 
@@ -124,7 +124,7 @@ public sealed class CertificateRequestTests : IDisposable
     public async Task CSRs_signed_by_OpenSSL_give_a_complete_set_without_a_staged_CA_key(EtcdKeyAlgorithm algorithm)
     {
         await OpenSsl.RequireAsync();
-        EtcdTopology topology = _topology with { KeyAlgorithm = algorithm };
+        EtcdTopology topology = _topology with { EncryptionAlgorithm = algorithm };
         IReadOnlyList<EtcdCertificateRequest> requests =
             await _staging.Requests(topology, Infra0).EnsureAsync(CertificateReplacement.None, default);
         await StageForeignCaAsync();

@@ -111,7 +111,7 @@ public sealed partial class ThirdPartyCertificateTests
     {
         const string Server = KubeadmCertificates.ServerName;
         var member = new EtcdMember("infra0", _address);
-        EtcdTopology topology = Make.Topology(members: [member]) with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
+        EtcdTopology topology = Make.Topology(members: [member]) with { EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
         await _staging.Requests(topology, member).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
         string caFile = ca + ".crt";
         string leaf = _temporary["leaf.crt"];

@@ -35,11 +35,11 @@ public sealed class PortableFilesTests : IDisposable
     {
         string file = _folder["etcd.yaml"];
         TopologyFiles.Export(Samples.Guide(), file, withSchema: false, replace: false);
-        var added = new EtcdMember("infra3", "10.0.0.9") { SshTarget = new("10.0.0.9") { KnownHostsFile = [_folder["hosts"], "~/hosts"] } };
+        var added = new EtcdMember("infra3", "10.0.0.9") { Ssh = new("10.0.0.9") { KnownHostsFile = [_folder["hosts"], "~/hosts"] } };
 
         TopologyFiles.Edit(file, old => old with { Members = [.. old.Members, added] });
 
-        Assert.Equal(["./hosts", "~/hosts"], AsWritten(file).Members[3].SshTarget!.KnownHostsFile!);
+        Assert.Equal(["./hosts", "~/hosts"], AsWritten(file).Members[3].Ssh!.KnownHostsFile!);
     }
 
     [Theory]

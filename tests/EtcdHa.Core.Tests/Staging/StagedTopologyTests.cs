@@ -96,9 +96,9 @@ public sealed class StagedTopologyTests
     private static EtcdTopology With(string token) => token switch
     {
         "none" => Samples.Guide(),
-        "new" => Samples.Guide() with { IsTokenGenerated = true },
+        "new" => Samples.Guide() with { InitialClusterTokenGenerated = true },
         _ when token.StartsWith("made:", StringComparison.Ordinal)
-            => Samples.Guide() with { InitialClusterToken = token[5..], IsTokenGenerated = true },
+            => Samples.Guide() with { InitialClusterToken = token[5..], InitialClusterTokenGenerated = true },
         _ => Samples.Guide() with { InitialClusterToken = token },
     };
 }

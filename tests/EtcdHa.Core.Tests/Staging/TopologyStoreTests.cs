@@ -49,7 +49,7 @@ public sealed class TopologyStoreTests : IDisposable
         TopologyFiles.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), added] }, old.Members[0]));
         Assert.Equal([.. old.Members.Skip(1), added], TopologyFiles.Load(File1).Members);
 
-        EtcdMember moved = added with { Address = "10.0.0.98", SshTarget = new("admin@spare"), PeerCertSans = [added.Address] };
+        EtcdMember moved = added with { Address = "10.0.0.98", Ssh = new("admin@spare"), PeerCertSans = [added.Address] };
         TopologyFiles.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), moved] }, moved));
         EtcdMember renamed = moved with { Name = "web" };
         TopologyFiles.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), renamed] }, renamed));
@@ -164,10 +164,10 @@ public sealed class TopologyStoreTests : IDisposable
     public void A_relative_SSH_config_path_is_resolved_against_the_topology_file_and_none_is_kept_as_is(string text, bool isPath)
     {
         EtcdTopology guide = Samples.Guide();
-        EtcdMember member = guide.Members[0] with { SshTarget = new EtcdSshTarget("h") { ConfigFile = text } };
+        EtcdMember member = guide.Members[0] with { Ssh = new EtcdSshTarget("h") { ConfigFile = text } };
         TopologyFiles.Export(guide with { Members = [member, .. guide.Members.Skip(1)] }, File1, withSchema: false, replace: false);
 
-        Assert.Equal(isPath ? _folder[text] : text, TopologyFiles.Load(File1).Members[0].SshTarget!.ConfigFile);
+        Assert.Equal(isPath ? _folder[text] : text, TopologyFiles.Load(File1).Members[0].Ssh!.ConfigFile);
     }
 
     private string[] Entries()

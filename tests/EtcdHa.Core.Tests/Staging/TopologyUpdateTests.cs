@@ -46,13 +46,13 @@ public sealed class TopologyUpdateTests : IDisposable
 
     private static readonly Func<EtcdTopology, EtcdTopology>[] Changes =
     [
-        t => t with { ClusterId = "1234", InitialClusterToken = "new", IsTokenGenerated = false },
+        t => t with { ClusterId = "1234", InitialClusterToken = "new", InitialClusterTokenGenerated = false },
         t => t with { Members = [.. t.Members, new("d", "fd00::9") { ServerCertSans = ["d.example.org"] }] },
         t => t with { Members = [new("first", "10.0.0.1"), .. t.Members] },
         t => t with { Members = [.. t.Members.Where(m => m.Name != "a")] },
         t => t with { Members = [.. t.Members.Where(m => m.Name != "b")] },
         t => t with { Members = [.. t.Members.Where(m => m.Name != "c")] },
-        t => t with { Members = [.. t.Members.Select(m => m with { SshTarget = null })] },
+        t => t with { Members = [.. t.Members.Select(m => m with { Ssh = null })] },
         t => t with
         {
             Members = [.. t.Members.Select(m => m with { Name = m.Name == "a" ? "a" : m.Name + "2", PeerCertSans = ["x", "::2"] })],
@@ -62,7 +62,7 @@ public sealed class TopologyUpdateTests : IDisposable
         t => t with { ExtraArgs = [new("a", "1,2"), .. t.ExtraArgs.Skip(1), new("z", "true")] },
         t => t with { ExtraArgs = [.. t.ExtraArgs.Reverse(), .. t.ExtraArgs] },
         t => t with { ExtraArgs = [], Name = null, ServerCertSans = ["etcd.example.org"] },
-        t => t with { Ssh = new() { UserName = "ops", JumpHost = [new("jump") { IdentitiesOnly = true }] } },
+        t => t with { Ssh = new() { User = "ops", JumpHost = [new("jump") { IdentitiesOnly = true }] } },
     ];
 
     private readonly TemporaryFolder _folder = new();
@@ -115,7 +115,7 @@ public sealed class TopologyUpdateTests : IDisposable
         TopologyFiles.Edit(Path, t => t with
         {
             ClusterId = "beef",
-            Members = [t.Members[0] with { Address = "10.0.0.9" }, t.Members[1] with { SshTarget = null }, new("d", "10.0.0.10")],
+            Members = [t.Members[0] with { Address = "10.0.0.9" }, t.Members[1] with { Ssh = null }, new("d", "10.0.0.10")],
         });
 
         string expected = Block.Replace("'10.0.0.6'", "'10.0.0.9'", StringComparison.Ordinal)

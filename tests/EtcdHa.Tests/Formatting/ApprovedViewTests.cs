@@ -19,7 +19,7 @@ public sealed class ApprovedViewTests
         KubernetesVersion = "v1.36.3",
         KubeadmApiVersion = "v1beta4",
         InitialClusterToken = "etcdha-0123456789abcdef",
-        Ssh = new EtcdSshSettings { UserName = "ubuntu", JumpHost = [new EtcdSshTarget("admin@bastion.example.com")] },
+        Ssh = new EtcdSshSettings { User = "ubuntu", JumpHost = [new EtcdSshTarget("admin@bastion.example.com")] },
         ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "8589934592")],
     };
 
@@ -196,7 +196,7 @@ public sealed class ApprovedViewTests
                         NewestKnownRevision = 48213,
                         Revision = 1000048213,
                         Voters = 3,
-                        Serving = 3,
+                        Healthy = 3,
                         Duration = TimeSpan.FromSeconds(41),
                     },
                 ],

@@ -51,7 +51,7 @@ public sealed class DisplayTests : IDisposable
         Assert.Equal("default", Display.Ssh(new EtcdSshSettings()));
         Wording.Approve(Display.Ssh(new EtcdSshSettings
         {
-            UserName = "ubuntu",
+            User = "ubuntu",
             IdentityFile = ["k1", "k2"],
             ConnectTimeout = TimeSpan.FromSeconds(10),
         }));
@@ -68,7 +68,7 @@ public sealed class DisplayTests : IDisposable
     [Fact]
     public void Validity_and_algorithm_are_written_as_kubeadm_writes_them()
     {
-        Assert.Equal("8760h", Display.Duration(Topology.CertificateValidity));
+        Assert.Equal("8760h", Display.Duration(Topology.CertificateValidityPeriod));
         Assert.Equal("ECDSA-P256", Display.Algorithm(EtcdKeyAlgorithm.EcdsaP256));
         Assert.Equal("", Display.Algorithm(null));
     }
@@ -78,7 +78,8 @@ public sealed class DisplayTests : IDisposable
     {
         Assert.Equal("t", Display.Token(Topology with { InitialClusterToken = "t" }));
         Assert.Contains("etcd-cluster", Display.Token(Topology), StringComparison.Ordinal);
-        Assert.Contains("New-EtcdKubeadmConfig", Display.Token(Topology with { IsTokenGenerated = true }), StringComparison.Ordinal);
+        Assert.Contains(
+            "New-EtcdKubeadmConfig", Display.Token(Topology with { InitialClusterTokenGenerated = true }), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -11,7 +11,7 @@ internal static class SampleOutput
 
     private static readonly EtcdMember Member = new("etcd-prod-01", "192.168.100.101")
     {
-        SshTarget = new("ubuntu@192.168.100.101"),
+        Ssh = new("ubuntu@192.168.100.101"),
         ExtraArgs = [new("heartbeat-interval", "250")],
     };
 
@@ -23,7 +23,7 @@ internal static class SampleOutput
 
     public static object Of(Type type)
     {
-        object[] samples = [Topology, Member, Member.SshTarget!, Member.ExtraArgs[0], Topology.Ssh];
+        object[] samples = [Topology, Member, Member.Ssh!, Member.ExtraArgs[0], Topology.Ssh];
         if (samples.FirstOrDefault(sample => sample.GetType() == type) is { } found)
         {
             return found;

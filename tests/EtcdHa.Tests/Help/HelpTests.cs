@@ -206,7 +206,7 @@ public sealed partial class HelpTests : IDisposable
     {
         _session.Invoke("New-EtcdSshTarget 10.0.0.6 -UserName ubuntu | Out-Host").RequireNoErrors();
         string shown = string.Join('\n', _session.Host.Lines);
-        Assert.Contains("UserName", shown);
+        Assert.Contains(" User ", shown);
         Assert.Contains("10.0.0.6", shown);
         Assert.DoesNotContain("KnownHostsFile", shown);
     }

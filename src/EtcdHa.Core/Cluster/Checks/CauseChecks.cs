@@ -184,7 +184,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
 
         bool isSix = Member.Address.Contains(':', StringComparison.Ordinal);
         string[] candidates = [.. Addresses.Where(address => address.Contains(':', StringComparison.Ordinal) == isSix)];
-        string?[] hints = [MemberUrl.Parse(Symptoms.Etcd.Settings?["listen-peer-urls"] ?? "")?.Host, Member.SshTarget?.HostName];
+        string?[] hints = [MemberUrl.Parse(Symptoms.Etcd.Settings?["listen-peer-urls"] ?? "")?.Host, Member.Ssh?.Host];
         HostCause cause = OnMember(Pod.Of(AddressMissing, failed, stops: true));
         return cause with
         {
@@ -195,7 +195,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
 
     private PodFault? OfDisk()
     {
-        string directory = subject.Topology.DataDirectory;
+        string directory = subject.Topology.DataDir;
         CheckResult? space = Array.Find(Results, r => r.Check == EtcdHostCheckKind.DiskSpace && r.Target == directory);
         bool isLogged = Symptoms.LastErrors.Contains("no space left on device", StringComparison.OrdinalIgnoreCase);
 

@@ -17,7 +17,7 @@ internal sealed class CertificatesCheck : IHostCheck
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
     {
-        string directory = subject.Topology.CertificatesDirectory;
+        string directory = subject.Topology.CertificatesDir;
         IReadOnlyList<CheckedFile> files = answer.Of(MemberFilesChecker.Query(subject, subject.Expected, subject.Now));
         return OfFiles(files, directory + "/").Select(r => r with { Target = directory });
     }

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Cluster.Checks;
 internal sealed class DataAccessCheck : IHostCheck
 {
     public HostQuery Query(CheckSubject subject) => new($$"""
-        data={{PosixShell.Quote(subject.Topology.DataDirectory)}}
+        data={{PosixShell.Quote(subject.Topology.DataDir)}}
         [ -d "$data/member" ] || { echo 'data-access|absent'; exit 0; }
         env test -w "$data/member" || printf 'data-read-only|%s\n' "$(findmnt -n -o TARGET -T "$data/member" | tail -n 1)"
         find "$data/" -maxdepth 3 \( -path "$data/" -o -path "$data/member" -o -path "$data/member/*" \) -printf 'data-owner|%U|%m\n'
@@ -24,7 +24,7 @@ internal sealed class DataAccessCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.DataAccess;
-        string directory = subject.Topology.DataDirectory;
+        string directory = subject.Topology.DataDir;
         if (answer.Value("data-access") is not "read")
         {
             return answer.Value("data-access") is null ? [Unknown(Kind, $"whether etcd can write to {directory}")] : [];

@@ -17,7 +17,7 @@ internal sealed class DataDirectoryCheck : IHostCheck
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
     {
-        string directory = subject.Topology.DataDirectory;
+        string directory = subject.Topology.DataDir;
         if (answer.Value("data") is null)
         {
             return [Unknown(EtcdHostCheckKind.DataDirectory, $"the contents of {directory}") with { Target = directory }];

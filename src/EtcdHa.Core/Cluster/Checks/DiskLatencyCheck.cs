@@ -30,7 +30,7 @@ internal static class DiskLatencyCheck
     /// takes less than the 10 ms allowed for one write.</param>
     public static string Script(EtcdTopology topology, bool isVerdictEnough) => DiskSpace.NearestFunction + $$"""
         read -r id < /proc/sys/kernel/random/uuid
-        probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id
+        probe=$(nearest {{PosixShell.Quote(topology.DataDir)}})/.etcdha.$id
         {{PosixShell.AtExit("rm -rf -- \"$probe\"")}}
         mkdir -- "$probe" || exit 1
         fill() { dd if=/dev/zero of="$probe/log" bs=2300 count=100 conv="$1" 2>/dev/null; }

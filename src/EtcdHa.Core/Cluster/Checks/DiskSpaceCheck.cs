@@ -18,7 +18,7 @@ internal sealed class DiskSpaceCheck : IHostCheck
 
     // Existing data is measured too, because a member that has data needs less additional space.
     public HostQuery Query(CheckSubject subject) => new($$"""
-        member={{PosixShell.Quote(UnixPath.Join(subject.Topology.DataDirectory, "member"))}}
+        member={{PosixShell.Quote(UnixPath.Join(subject.Topology.DataDir, "member"))}}
         if [ -d "$member" ]; then printf 'member-kib|%s\n' "$(du -sk -- "$member" | cut -f1)"; fi
         """.ReplaceLineEndings("\n"))
     {
@@ -30,7 +30,7 @@ internal sealed class DiskSpaceCheck : IHostCheck
         long held = 1024 * Number(answer.Value("member-kib")) ?? 0;
         foreach (string path in Paths(subject))
         {
-            long own = path == subject.Topology.DataDirectory ? held : 0;
+            long own = path == subject.Topology.DataDir ? held : 0;
             CheckResult result = answer.Of(DiskSpace.Query(path)) is { } space
                 ? OfPath(subject, path, space.FreeBytes, own, space.FreeInodes) with { Value = space.FreeBytes }
                 : Unknown(EtcdHostCheckKind.DiskSpace, "the free space for " + path);
@@ -41,7 +41,7 @@ internal sealed class DiskSpaceCheck : IHostCheck
     private static CheckResult OfPath(CheckSubject subject, string path, long free, long held, long? inodes)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.DiskSpace;
-        bool isData = path == subject.Topology.DataDirectory;
+        bool isData = path == subject.Topology.DataDir;
         (long needed, long recommended) = path switch
         {
             _ when isData => (128 * MiB, 3 * EtcdQuota.Of(subject.Topology, subject.Member)),
@@ -83,7 +83,7 @@ internal sealed class DiskSpaceCheck : IHostCheck
     }
 
     private static string[] Paths(CheckSubject subject)
-        => [UnixPath.Parent(EtcdTopology.DefaultManifestDirectory), subject.Topology.DataDirectory, KubeletDirectory];
+        => [UnixPath.Parent(EtcdTopology.DefaultManifestDirectory), subject.Topology.DataDir, KubeletDirectory];
 
     private static string Size(long bytes) => bytes >= 1024 * MiB
         ? string.Create(CultureInfo.InvariantCulture, $"{bytes / (1024.0 * MiB):0.#} GiB")

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>Checks that etcd's ports are free or used by this member's own etcd, and that no other etcd is running on the host.</summary>
 internal sealed class PortCheck : IHostCheck
 {
-    public HostQuery Query(CheckSubject subject) => new(Script(subject.Topology.DataDirectory, Desired(subject).Select(w => w.Key.Port)))
+    public HostQuery Query(CheckSubject subject) => new(Script(subject.Topology.DataDir, Desired(subject).Select(w => w.Key.Port)))
     {
         Needs = subject.Kind.HasStaticPod ? [HostEtcd.ManifestQuery] : [HostEtcd.ManifestQuery, EtcdProcess.Query(subject.Topology)],
     };
@@ -116,7 +116,7 @@ internal sealed class PortCheck : IHostCheck
             }
 
             bool isEtcd = program == "etcd";
-            bool hasMemberSettings = name == subject.Member.Name && data == subject.Topology.DataDirectory;
+            bool hasMemberSettings = name == subject.Member.Name && data == subject.Topology.DataDir;
             string text = $"{program} (process {id}{(user is null ? "" : ", user " + user)}{(unit.Length == 0 ? "" : ", " + unit)}"
                 + (isEtcd ? $", name {name ?? "default"}, data in {data ?? "an unknown directory"})" : ")");
             int processId = IdOf(id);

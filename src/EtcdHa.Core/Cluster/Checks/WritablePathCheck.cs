@@ -87,8 +87,8 @@ internal sealed class WritablePathCheck : IHostCheck
     [
         Home,
         UnixPath.Parent(EtcdTopology.DefaultManifestDirectory),
-        subject.Topology.CertificatesDirectory,
-        subject.Topology.DataDirectory,
+        subject.Topology.CertificatesDir,
+        subject.Topology.DataDir,
         UnixPath.Parent(subject.Kubelet.DropInPath),
         "/var/lib/kubelet",
     ];

@@ -75,7 +75,7 @@ internal static class DataDirectoryFindings
 
     private static Finding OfTopology(ClusterFacts facts, HostFacts[] serving)
     {
-        string directory = facts.Topology.DataDirectory;
+        string directory = facts.Topology.DataDir;
         HostEtcd etcd = serving[0].Etcd;
         string used = etcd.DataVolume?.HostPath ?? etcd.Settings?["data-dir"] ?? "etcd's directory";
 

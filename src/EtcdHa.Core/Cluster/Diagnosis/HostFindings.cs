@@ -26,7 +26,7 @@ internal static class HostFindings
 
     public static IEnumerable<Finding> OfDiskSpace(ClusterFacts facts) =>
         from host in facts.OwnHosts
-        let directory = facts.Topology.DataDirectory
+        let directory = facts.Topology.DataDir
 
         // A defragmentation, and a snapshot from the leader, each need room for a second copy of the database.
         let needed = MinimumFreeBytes + (host.Data.DatabaseSize ?? 0)

@@ -68,7 +68,7 @@ internal static class LocalStateFindings
     /// <summary>Reports the peers that only the hosts' configurations name, and that do not answer.</summary>
     public static IEnumerable<Finding> OfSilentPeers(ClusterFacts facts)
     {
-        if (facts.CurrentMemberList is not null || facts.UnlistedMembers.Count > 0 || facts.Topology.IsMemberListGuessed)
+        if (facts.CurrentMemberList is not null || facts.UnlistedMembers.Count > 0 || facts.Topology.MemberListGuessed)
         {
             yield break;
         }

@@ -34,7 +34,7 @@ internal static class ManifestFindings
 
         EtcdMember member = host.Member;
         string path = host.Etcd.Stopped is null ? MemberSteps.ManifestPath : MemberSteps.StoppedManifestPath;
-        string directory = host.Etcd.DataVolume?.HostPath ?? facts.Topology.DataDirectory;
+        string directory = host.Etcd.DataVolume?.HostPath ?? facts.Topology.DataDir;
         string[] commands = host.Etcd.DataVolume?.MountPath is { } mount
             && mount.All(c => char.IsAsciiLetterOrDigit(c) || "/._-".Contains(c))
             ? [$"sed -i {PosixShell.Quote($"s|--data-dir=[^\" ]*|--data-dir={mount}|")} {path}", "systemctl restart kubelet"]
@@ -106,7 +106,7 @@ internal static class ManifestFindings
 
         Proposal putBack = Proposals.Manual(
             Effect.ChangesHost,
-            $"Put that file back on {ShellSteps.Hosts}, with the data directory {facts.Topology.DataDirectory}. Then run Get-EtcdCluster "
+            $"Put that file back on {ShellSteps.Hosts}, with the data directory {facts.Topology.DataDir}. Then run Get-EtcdCluster "
                 + "again.",
             host.Member);
         if (host.Etcd.Stopped is not null)

@@ -55,7 +55,7 @@ internal static class MemberFindings
             Proposal backUp = Proposals.Manual(
                 Effect.Reads, $"Back up the cluster with Backup-EtcdCluster now, and do not restart {member}.", member);
             return Report(
-                MemberDataLost, $"etcd is running, but its database or write-ahead log was deleted from {facts.Topology.DataDirectory}",
+                MemberDataLost, $"etcd is running, but its database or write-ahead log was deleted from {facts.Topology.DataDir}",
                 [commands.Repair(member).When(facts.CanLock).OrElse(backUp)]);
         }
 
@@ -201,7 +201,7 @@ internal static class MemberFindings
     private static Proposal SetCopyAside(ClusterFacts facts, HostFacts host, EtcdMember original)
     {
         // etcd holds this lock while it runs.
-        string data = UnixPath.Join(facts.Topology.DataDirectory, "member");
+        string data = UnixPath.Join(facts.Topology.DataDir, "member");
         string[] folders = host.Member.ExtraValue(facts.Topology, "wal-dir") is { } log ? [log, data] : [data];
         IEnumerable<string> renames = folders.Select(PosixShell.Word)
             .Select(path => $"flock -n {PosixShell.Word(data + "/snap/db")} mv -T {path} {path}.$(date -u +%Y%m%dT%H%M%SZ)");
@@ -395,7 +395,7 @@ internal static class MemberFindings
         }
 
         // A cluster of one cannot confirm a guess. After a refresh, the status would advise an import from the member that it has dropped.
-        Proposal refresh = facts is { Topology.IsMemberListGuessed: true, MemberList: [_] }
+        Proposal refresh = facts is { Topology.MemberListGuessed: true, MemberList: [_] }
             ? facts.Commands.ConfirmMemberList()
             : facts.Commands.AcceptRunningMembers();
         if (state != EtcdMemberState.Removed)

@@ -151,7 +151,7 @@ internal sealed class Proposals(ClusterFacts facts)
                 .When(facts.Hosts.All(host => host.Restore is null));
         }
 
-        return Topology.IsMemberListGuessed ? IfNoOtherMember(confirm) : confirm;
+        return Topology.MemberListGuessed ? IfNoOtherMember(confirm) : confirm;
     }
 
     /// <summary>Returns the refresh after which the topology lists only the members of the running cluster.</summary>

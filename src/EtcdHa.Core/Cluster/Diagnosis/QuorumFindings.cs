@@ -16,7 +16,7 @@ internal static class QuorumFindings
     public static bool IsLost(EtcdQuorum quorum)
     {
         EtcdQuorumMember[] reached = Reached(quorum);
-        return quorum.Serving == 0 && reached.All(m => m.Health!.LeaderId is null) && (reached.Length > 0 || quorum.HasQuorum == false);
+        return quorum.Healthy == 0 && reached.All(m => m.Health!.LeaderId is null) && (reached.Length > 0 || quorum.HasQuorum == false);
     }
 
     /// <summary>
@@ -43,7 +43,7 @@ internal static class QuorumFindings
         }
 
         bool isEmpty = facts.HasQuorum && facts.Served.Count > 0 && facts.Served.Values.All(data => data.Revision <= KnownRevision.Empty);
-        bool canConfirm = facts is { HasQuorum: true, IsSplit: false, Topology.IsMemberListGuessed: true }
+        bool canConfirm = facts is { HasQuorum: true, IsSplit: false, Topology.MemberListGuessed: true }
             && !facts.ListVerdict.Is(MemberListDoubt.StartedAlone);
         Proposal confirm = facts.Commands.Refresh().Helps
             ? facts.Commands.ConfirmMemberList()
@@ -201,7 +201,7 @@ internal static class QuorumFindings
     private static bool MayBeInstalled(ClusterFacts facts)
     {
         // An import finds no cluster ID if all members have lost their data. The hosts' records show that the cluster has existed.
-        bool isImported = facts.Topology.IsMemberListGuessed
+        bool isImported = facts.Topology.MemberListGuessed
             && (facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.Hosts.Any(host => host.Records.Count > 0));
         if (facts.IsBootstrapped || isImported || facts.RespondingClusterId is not null || facts.StagingError is not null)
         {
@@ -309,7 +309,7 @@ internal static class QuorumFindings
     private static IEnumerable<Proposal> IfMemberListIsCurrent(ClusterFacts facts, IEnumerable<Proposal> restores)
     {
         EtcdMember[] left = [.. facts.Hosts.Where(host => host.HasLeftControlPlane).Select(host => host.Member)];
-        if (left.Length == 0 || facts.Topology.IsMemberListGuessed || facts.HasLeftOldMembers)
+        if (left.Length == 0 || facts.Topology.MemberListGuessed || facts.HasLeftOldMembers)
         {
             return restores;
         }

@@ -166,7 +166,7 @@ internal static class RestoreAdvice
             }
 
             bool isAsLostAsCluster = loss is not null && copy.Known!.HasUidKey != true && copy.Revision <= loss.Revision;
-            bool isNew = copy.Revision <= KnownRevision.Empty && facts.Topology.IsMemberListGuessed;
+            bool isNew = copy.Revision <= KnownRevision.Empty && facts.Topology.MemberListGuessed;
             if (IsInUse(facts, copy) || facts.IsSplit || hasStartedAlone || isAsLostAsCluster || isNew)
             {
                 return false;

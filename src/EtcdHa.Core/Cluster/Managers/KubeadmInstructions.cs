@@ -46,12 +46,12 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         get
         {
             string configured = KubeadmConfigFindings.SharedFile(facts)?.Config.DataDirectory ?? EtcdTopology.DefaultDataDirectory;
-            return PodVolumes.Normalize(configured) != facts.Topology.DataDirectory;
+            return PodVolumes.Normalize(configured) != facts.Topology.DataDir;
         }
     }
 
     private string DataDirectoryWarning => MayConfigureOtherData
-        ? $"Also set etcd.local.dataDir to {facts.Topology.DataDirectory} there, or kubeadm starts etcd on other data. "
+        ? $"Also set etcd.local.dataDir to {facts.Topology.DataDir} there, or kubeadm starts etcd on other data. "
         : "";
 
     private string RegenerateManifests
@@ -60,7 +60,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         {
             const string Upgrade = "kubeadm upgrade node phase control-plane";
             string check = $"{Kubectl} -n kube-system get configmap kubeadm-config -o jsonpath={Quote("{.data.ClusterConfiguration}")} "
-                + $"| grep -x {Quote($" *dataDir: {facts.Topology.DataDirectory}")}";
+                + $"| grep -x {Quote($" *dataDir: {facts.Topology.DataDir}")}";
             return MayConfigureOtherData ? $"{check} && sudo {Upgrade}" : Upgrade;
         }
     }
@@ -132,7 +132,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
                 $"sh -c 'for last in {MemberSteps.MovedManifests}; do :; done; mv $last {MemberSteps.ManifestPath}'");
         }
 
-        string directory = facts.Topology.DataDirectory;
+        string directory = facts.Topology.DataDir;
         string config = directory == EtcdTopology.DefaultDataDirectory ? "" : $" --config <file with etcd.local.dataDir {Word(directory)}>";
         return Step(
             Effect.CorrectsSettings,
@@ -149,7 +149,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     // kubeadm issues only missing files, so it gets a folder that has only the CAs.
     private string[] Issue(EtcdMember member, string address, IReadOnlyList<string> names)
     {
-        string pki = Word(facts.Topology.CertificatesDirectory);
+        string pki = Word(facts.Topology.CertificatesDir);
         return
         [
             WriteConfig(member, address),
@@ -162,7 +162,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     {
         string files = string.Join(' ', names.Select(name => $"{name}.crt {name}.key"));
         return $"cd {NewFiles} && ls {files} && for file in {files}; "
-            + $"do mv -b -S .old $file {Word(facts.Topology.CertificatesDirectory)}/$file; done && rm -r {NewFiles}";
+            + $"do mv -b -S .old $file {Word(facts.Topology.CertificatesDir)}/$file; done && rm -r {NewFiles}";
     }
 
     private Message Renew(IReadOnlyList<EtcdMember> members) => Message.Join(

@@ -45,12 +45,12 @@ internal static class ShellSteps
 
     /// <summary>Returns the command that copies the data directory to a place where the status finds it.</summary>
     public static CommandLine CopyData(EtcdTopology topology)
-        => new($"sudo cp -a {PosixShell.Word(topology.DataDirectory)}/. {OtherDatabase.CopyPrefix}$(date +%s)", Effect.ChangesHost);
+        => new($"sudo cp -a {PosixShell.Word(topology.DataDir)}/. {OtherDatabase.CopyPrefix}$(date +%s)", Effect.ChangesHost);
 
     /// <summary>Makes each command that hides or deletes the data directory copy it first, and stop if that fails.</summary>
     public static Message WithCopy(Message text, EtcdTopology topology)
     {
-        string copy = $"sudo mkdir -p {PosixShell.Word(topology.DataDirectory)} && {CopyData(topology)}";
+        string copy = $"sudo mkdir -p {PosixShell.Word(topology.DataDir)} && {CopyData(topology)}";
         return new([.. text.Lines.Select(line => line.Command is { Effects: Effect.HidesData or Effect.DeletesData } command
             ? line with { Command = command with { Text = $"{copy} && {command.Text}" } }
             : line)]);

@@ -70,7 +70,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             return (running.OtherDataDirectory ?? running.Settings["data-dir"]) is ['/', ..] path ? Word(path) : Unknown;
         }
 
-        return host is { Data.Exists: false, ClusterId: null } ? Unknown : Word(Topology.DataDirectory);
+        return host is { Data.Exists: false, ClusterId: null } ? Unknown : Word(Topology.DataDir);
     }
 
     private string DataOf(EtcdMember member) => DirectoryOf(member) + "/member";

@@ -43,11 +43,11 @@ internal sealed record ClusterView
     public TimeSpan LostFor { get; init; }
 
     /// <summary>Whether no member responds, and every host was inspected and has no etcd process of this cluster.</summary>
-    public bool IsNothingRunning => Quorum is { IsMemberListKnown: false, Serving: 0, Unknown: 0 }
+    public bool IsNothingRunning => Quorum is { IsMemberListKnown: false, Healthy: 0, Unknown: 0 }
         && Quorum.Topology.Members.All(IsDown);
 
     /// <summary>Whether no member has answered a read in time, although one reports a leader. The quorum is then unknown.</summary>
-    public bool IsTooSlow => Quorum.Serving == 0 && Answers.Any(row => row is { IsSlow: true, LeaderId: not null });
+    public bool IsTooSlow => Quorum.Healthy == 0 && Answers.Any(row => row is { IsSlow: true, LeaderId: not null });
 
     public static ClusterView NotQueried(EtcdTopology topology, string reason) => new()
     {

@@ -37,13 +37,13 @@ internal static class MemberRestart
         FileStep manifest = MemberSteps.Manifest(before.Manifest);
         var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Restarted, "requested");
         DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);
-        string stop = MoveAsideScript.Stop(manifest.Path, before, topology.DataDirectory, StopTimeout, isForGood: false);
+        string stop = MoveAsideScript.Stop(manifest.Path, before, topology.DataDir, StopTimeout, isForGood: false);
         string script = stop + "back\n";
         TimeSpan longer = TimeSpan.Zero;
         if (tools is not null)
         {
             longer = OfflineDefragmentation.Time;
-            script = stop + OfflineDefragmentation.Run(tools, topology.DataDirectory) + "back\n";
+            script = stop + OfflineDefragmentation.Run(tools, topology.DataDir) + "back\n";
         }
 
         await RunStopScriptAsync(session, topology, member, "restart etcd", script, cancellationToken, longer);
@@ -67,7 +67,7 @@ internal static class MemberRestart
         HostSession session, EtcdTopology topology, string image, CancellationToken cancellationToken)
     {
         KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
-        string? runner = EtcdTools.Of(facts, image)?.Functions(topology.DataDirectory);
+        string? runner = EtcdTools.Of(facts, image)?.Functions(topology.DataDir);
         if (runner is null)
         {
             return null;
@@ -95,9 +95,9 @@ internal static class MemberRestart
     {
         // Keep the manifest at the path of a stopped member, so that Start-EtcdMember works if this script is interrupted.
         string stop = MoveAsideScript.ArchiveStoppedManifest + MoveAsideScript.Stop(
-            permit.Change.Path, permit.Before, topology.DataDirectory, StopTimeout, isForGood: false,
+            permit.Change.Path, permit.Before, topology.DataDir, StopTimeout, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);
-        string check = V2StoreCheck.Run(tool, manifest, topology.DataDirectory, MemberSteps.WalDirectory(topology, permit.Member));
+        string check = V2StoreCheck.Run(tool, manifest, topology.DataDir, MemberSteps.WalDirectory(topology, permit.Member));
         RemoteOutput output = await RunStopScriptAsync(
             session, topology, permit.Member, "check for etcd v2 data", stop + check, cancellationToken, V2StoreCheck.Time);
         return output.Answer.Value("check-failed");
@@ -121,7 +121,7 @@ internal static class MemberRestart
         if (output.ExitCode == MoveAsideScript.StillRunning)
         {
             throw new EtcdHostException(
-                EtcdError.EtcdStopTimeout, session.HostName, StopTimeout.TotalSeconds, topology.DataDirectory, "the kubelet is running",
+                EtcdError.EtcdStopTimeout, session.HostName, StopTimeout.TotalSeconds, topology.DataDir, "the kubelet is running",
                 MoveAsideScript.DataUser(output))
             {
                 Subject = member,

@@ -51,7 +51,7 @@ internal static class MemberStop
         CancellationToken cancellationToken)
     {
         string stop = (now.Manifest is null ? "" : MoveAsideScript.ArchiveStoppedManifest) + MoveAsideScript.Stop(
-            MemberSteps.ManifestPath, now, topology.DataDirectory, MemberRestart.StopTimeout, isForGood: mayBeCrashing,
+            MemberSteps.ManifestPath, now, topology.DataDir, MemberRestart.StopTimeout, isForGood: mayBeCrashing,
             keptAs: MemberSteps.StoppedManifestPath);
         await MemberRestart.RunStopScriptAsync(session, topology, member, "stop etcd", stop, cancellationToken);
     }

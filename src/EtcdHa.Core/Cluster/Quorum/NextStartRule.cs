@@ -64,7 +64,7 @@ internal static class NextStartRule
 
         // The running etcd may use a database outside the data directory. For a missing mount, NotMounted has the more precise error.
         return host.MissingMount is null && host.Own.FirstOrDefault(p => p.HoldsOtherData) is { } etcd
-            ? new(EtcdError.DataDirectoryReplaced, hostName, etcd.Id, topology.DataDirectory) { Subject = member }
+            ? new(EtcdError.DataDirectoryReplaced, hostName, etcd.Id, topology.DataDir) { Subject = member }
             : null;
     }
 
@@ -113,7 +113,7 @@ internal static class NextStartRule
             return null;
         }
 
-        bool isSame = next == topology.DataDirectory || host.Volumes.Same.Contains(next);
+        bool isSame = next == topology.DataDir || host.Volumes.Same.Contains(next);
         bool hasVariable = next.Contains('$', StringComparison.Ordinal);
         return isSame || hasVariable ? null : next;
     }
@@ -124,5 +124,5 @@ internal static class NextStartRule
 
     private static EtcdHostException? Mismatch(string hostName, EtcdTopology topology, EtcdMember member, string? other)
         => other is null ? null
-            : new(EtcdError.DataDirectoryMismatch, hostName, member.Name, other, topology.DataDirectory) { Subject = member };
+            : new(EtcdError.DataDirectoryMismatch, hostName, member.Name, other, topology.DataDir) { Subject = member };
 }

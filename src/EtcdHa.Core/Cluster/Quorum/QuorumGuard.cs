@@ -112,7 +112,7 @@ internal sealed class QuorumGuard(
         ClusterView view = await SettleAsync(members, cancellationToken);
         List<EtcdMember> left = [.. members.Where(member => !leavesHealthy || !view.IsHealthy(member))];
         ParallelRestarts? parallel = null;
-        if (IsLost(view) || (areCutOff && view.Quorum.Serving == 0))
+        if (IsLost(view) || (areCutOff && view.Quorum.Healthy == 0))
         {
             log.Warning("The cluster has lost its quorum. The members are changed in parallel, without waiting for the cluster to be "
                 + "healthy, because this change may restore the quorum.");

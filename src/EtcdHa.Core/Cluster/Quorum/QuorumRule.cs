@@ -40,7 +40,7 @@ internal static class QuorumRule
             Verdict = evaluation.Verdict,
             Reason = evaluation.Reason,
             Voters = view.Quorum.Voters,
-            Serving = view.Quorum.Serving,
+            Healthy = view.Quorum.Healthy,
             Remaining = numbers.Remaining,
             Quorum = numbers.Quorum,
             Text = evaluation.Text,
@@ -238,16 +238,16 @@ internal static class QuorumRule
         EtcdQuorum cluster = view.Quorum;
         int voters = cluster.Voters;
         EtcdQuorumMember[] touched = [.. disruption.EntriesIn(view).Where(m => !m.IsLearner)];
-        int remaining = cluster.Serving - touched.Count(m => m.ServingState == EtcdServingState.Serving);
+        int remaining = cluster.Healthy - touched.Count(m => m.ServingState == EtcdServingState.Serving);
         EtcdQuorumMember[] learners = [.. disruption.EntriesIn(view).Where(m => m.IsLearner)];
         return disruption.Action switch
         {
             // etcd raises the quorum size before the new voter has started. However, it always allows adding a second member.
-            EtcdQuorumAction.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
+            EtcdQuorumAction.Add => new(disruption, cluster.Healthy, voters == 1 ? 1 : voters + 1),
             EtcdQuorumAction.Remove => new(disruption, remaining, Math.Max(1, voters - touched.Length)),
 
             // etcd counts a promoted learner in the quorum size even if it is down.
-            EtcdQuorumAction.Promote => new(disruption, cluster.Serving + learners.Count(ClusterView.IsHealthy), voters + learners.Length),
+            EtcdQuorumAction.Promote => new(disruption, cluster.Healthy + learners.Count(ClusterView.IsHealthy), voters + learners.Length),
             _ => new(disruption, remaining, voters),
         };
     }

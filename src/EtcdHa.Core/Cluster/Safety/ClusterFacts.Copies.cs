@@ -179,7 +179,7 @@ internal sealed partial record ClusterFacts
     // Returns null if the host is known to have no data.
     private DataCopy? CopyOf(EtcdMember member)
     {
-        DataCopy copy = new(EtcdDataCopyKind.Member, member, Topology.DataDirectory);
+        DataCopy copy = new(EtcdDataCopyKind.Member, member, Topology.DataDir);
         if (HostOf(member) is not { } host)
         {
             return copy with { Problem = "the host was not inspected" };
@@ -236,7 +236,7 @@ internal sealed partial record ClusterFacts
             Problem = verified.Revision <= KnownRevision.Empty ? "it has no key that could be salvaged" : copy.Problem,
         };
 
-    private DataCopy BelowMountPoint(HostFacts host) => new(EtcdDataCopyKind.Directory, host.Member, Topology.DataDirectory)
+    private DataCopy BelowMountPoint(HostFacts host) => new(EtcdDataCopyKind.Directory, host.Member, Topology.DataDir)
     {
         Known = (RevisionOf(host) ?? ServedRevisionOf(host.Member)) is { } known ? known with { Timeline = null } : null,
         Keys = Served.GetValueOrDefault(host.Member.Name)?.Keys,

@@ -161,7 +161,7 @@ internal sealed partial record ClusterFacts
             Known = Topology.Members.Count(member => EntryAt(member) is not null),
             HasBreak = History.BreakOf(RunningClusterId, UidKeys) is not null,
             Sides = Sides.Count,
-            WasGuessed = Topology.IsMemberListGuessed,
+            WasGuessed = Topology.MemberListGuessed,
             HearsOtherLeader = HearsOtherLeader,
             StoredOthers = StoredOthers(),
             BackupHasOthers = Topology.Members.Count == 1 && Snapshots.Any(ShowsOtherMembers),
@@ -207,12 +207,12 @@ internal sealed partial record ClusterFacts
     public bool IsReverted => IsOtherCluster && RunningClusterId is { } running && ClusterId is { } id && Timelines.IsBefore(running, id);
 
     /// <summary>Whether a restore must stop members that serve clients.</summary>
-    public bool NeedsRollback => IsSplit || MayHaveLostData || (Topology.IsMemberListGuessed && HasQuorum);
+    public bool NeedsRollback => IsSplit || MayHaveLostData || (Topology.MemberListGuessed && HasQuorum);
 
     public EtcdQuorum Quorum => View.Quorum;
 
     /// <summary>Whether the topology's cluster has a quorum and has returned its member list.</summary>
-    public bool HasQuorum => Quorum is { Serving: > 0, IsMemberListKnown: true };
+    public bool HasQuorum => Quorum is { Healthy: > 0, IsMemberListKnown: true };
 
     /// <summary>The results of the health checks, without those that a member of another cluster answered.</summary>
     public IEnumerable<EtcdEndpointHealth> Health => Quorum.Members.Select(m => m.Health).OfType<EtcdEndpointHealth>()

@@ -80,7 +80,7 @@ internal sealed partial record ClusterFacts(
         => Topology.ClusterId is not null || HasCommittedData || (RunningClusterId is not null && RunningClusterId == ClusterId);
 
     /// <summary>Whether the initial-cluster-token is known. A generated token is recorded only in the staging folder.</summary>
-    public bool IsTokenKnown => EtcdIds.AreKnown(Topology) && (Staged.Topology is not null || !Topology.IsTokenGenerated);
+    public bool IsTokenKnown => EtcdIds.AreKnown(Topology) && (Staged.Topology is not null || !Topology.InitialClusterTokenGenerated);
 
     public IEnumerable<HostFacts> Members => Hosts.Where(h => RoleOf(h) == HostRole.Member);
 

@@ -199,7 +199,7 @@ internal sealed partial record HostFacts(
     public string? OtherDirectoryOfUnit(EtcdTopology topology)
     {
         // Each service can have its own directory, so that of the topology counts only if it has data.
-        string? stored = ClusterId is null ? null : topology.DataDirectory;
+        string? stored = ClusterId is null ? null : topology.DataDir;
         string? present = Etcd.Own is [var running, ..] ? running.Settings["data-dir"] : stored;
         if (UnitSettings?["data-dir"] is not ['/', ..] next || present is not ['/', ..])
         {
@@ -218,7 +218,7 @@ internal sealed partial record HostFacts(
         HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology, member);
         HostQuery<IReadOnlyDictionary<string, string>> texts = InstallFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
-        HostQuery<DiskSpace?> free = If(FactParts.DiskSpace, DiskSpace.Query(topology.DataDirectory));
+        HostQuery<DiskSpace?> free = If(FactParts.DiskSpace, DiskSpace.Query(topology.DataDir));
         HostQuery<EtcdRunJournal?> holder = If(FactParts.Faults, HostRuns.Holder);
         HostQuery<BackupTimerState?> timer = If(FactParts.BackupSchedule, BackupTimerState.Query(topology, member));
         HostQuery<KubeletFacts?> kubelet = If(FactParts.Kubelet, KubeletFacts.Query);
@@ -234,7 +234,7 @@ internal sealed partial record HostFacts(
         HostQuery<ManifestFolder?> folder = If(FactParts.Causes, ManifestFolder.Query, kind.HasStaticPod);
         HostQuery<IReadOnlyDictionary<string, EtcdCommandLine>?> units = If(FactParts.Causes, StoppedService.AllQuery, !kind.HasStaticPod);
         HostQuery<KubeadmNode?> node =
-            If(FactParts.Faults, KubeadmNode.Query(topology.CertificatesDirectory), kind == HostKind.KubernetesNode);
+            If(FactParts.Faults, KubeadmNode.Query(topology.CertificatesDir), kind == HostKind.KubernetesNode);
         HostQuery<IReadOnlyList<OtherDatabase>?> databases = If(FactParts.Copies, OtherDatabase.Query(topology, member));
         HostQuery<IReadOnlyList<LostHost>?> lost = If(FactParts.Peers, LostHost.Query);
         HostQuery<RecentLog?> recent = If(FactParts.RecentLog, RecentLog.Query(topology, member));

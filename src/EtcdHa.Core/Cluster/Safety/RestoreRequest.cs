@@ -233,7 +233,7 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
         // The survivor's snapshot is a hard link to its database.
         long needed = ((host.Member.Name == Survivor ? 1 : 2) * size) + LogBytes;
         return InPlaceRefusal(topology, host)
-            ?? RestoreRule.SpaceRefusal(host.HostName, topology.DataDirectory, needed, host.FreeBytes + host.RestoreBytes);
+            ?? RestoreRule.SpaceRefusal(host.HostName, topology.DataDir, needed, host.FreeBytes + host.RestoreBytes);
     }
 
     // Checks what is known about the restore tool without running it.

@@ -77,5 +77,5 @@ internal static class SafetyRules
         => member.HasDefaultPaths(topology) ? null : new(
             EtcdError.CertificatesDirectoryMismatch, hostName,
             string.Join(", ", CertificatePaths.Flags.Keys.Select(file => member.PathOf(topology, file)).Distinct()),
-            topology.CertificatesDirectory);
+            topology.CertificatesDir);
 }

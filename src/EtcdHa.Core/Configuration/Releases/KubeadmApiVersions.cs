@@ -66,11 +66,12 @@ internal static class KubeadmApiVersions
         string? repeated = topology.ExtraArgs.GroupBy(a => a.Name, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.Key;
         (bool IsUsed, string What, string Instead)[] features =
         [
-            (topology.KeyAlgorithm != defaults.KeyAlgorithm, "key algorithm " + topology.KeyAlgorithm.KubeadmName(), "use RSA-2048"),
-            (topology.CertificateValidity != defaults.CertificateValidity,
-                "a certificate validity of " + GoDuration.Format(topology.CertificateValidity), "keep the default of 8760h"),
-            (topology.CaCertificateValidity != defaults.CaCertificateValidity,
-                "a CA validity of " + GoDuration.Format(topology.CaCertificateValidity), "keep the default of 87600h"),
+            (topology.EncryptionAlgorithm != defaults.EncryptionAlgorithm, "key algorithm " + topology.EncryptionAlgorithm.KubeadmName(),
+                "use RSA-2048"),
+            (topology.CertificateValidityPeriod != defaults.CertificateValidityPeriod,
+                "a certificate validity of " + GoDuration.Format(topology.CertificateValidityPeriod), "keep the default of 8760h"),
+            (topology.CaCertificateValidityPeriod != defaults.CaCertificateValidityPeriod,
+                "a CA validity of " + GoDuration.Format(topology.CaCertificateValidityPeriod), "keep the default of 87600h"),
             (topology.ExtraEnvs.Count > 0, "environment variable " + string.Join(" and ", topology.ExtraEnvs.Select(e => e.Name)),
                 "pass the equivalent etcd flag as an extra argument"),
             (repeated is not null, $"the repeated extra argument {repeated}", "specify the argument once (etcd uses the last value)"),

@@ -46,7 +46,7 @@ internal static partial class ArgumentRules
     public static void Check(EtcdTopology topology, List<string> warnings)
     {
         ILookup<bool, EtcdMember> byOwnSettings = topology.Members.ToLookup(
-            m => m.ExtraArgs.Count + m.ExtraEnvs.Count + m.OmittedArgs.Count + m.Patches.Count > 0);
+            m => m.ExtraArgs.Count + m.ExtraEnvs.Count + m.OmitArgs.Count + m.Patches.Count > 0);
         EtcdMember[] plain = [.. byOwnSettings[false]];
 
         // A path in the topology's arguments may be mounted by each member's own patches.
@@ -101,7 +101,7 @@ internal static partial class ArgumentRules
             PatchFields.Parse(patch);
         }
 
-        foreach (string flag in topology.OmittedArgs)
+        foreach (string flag in topology.OmitArgs)
         {
             CheckOmitted(flag);
         }
@@ -149,7 +149,7 @@ internal static partial class ArgumentRules
 
     private static string? ManifestDefault(string name, EtcdTopology topology) => name switch
     {
-        "data-dir" => topology.DataDirectory,
+        "data-dir" => topology.DataDir,
         "client-cert-auth" or "peer-client-cert-auth" => "true",
         _ => null,
     };
@@ -157,16 +157,16 @@ internal static partial class ArgumentRules
     private static void CheckPath(EtcdNameValue argument, EtcdTopology topology)
     {
         bool isPath = argument.Name.EndsWith("-file", StringComparison.Ordinal) || argument.Name.EndsWith("-dir", StringComparison.Ordinal);
-        string certificates = topology.CertificatesDirectory + "/etcd";
-        string[] mounted = [certificates, topology.DataDirectory, .. PatchFields.MountPaths(topology.Patches)];
+        string certificates = topology.CertificatesDir + "/etcd";
+        string[] mounted = [certificates, topology.DataDir, .. PatchFields.MountPaths(topology.Patches)];
         bool isInVolume = mounted.Any(path => SettingsRules.IsWithin(argument.Value, path.TrimEnd('/')))
-            || (argument.Name == WalVolume.Flag && WalVolume.DirectoryOf(argument.Value, topology.DataDirectory) is not null);
+            || (argument.Name == WalVolume.Flag && WalVolume.DirectoryOf(argument.Value, topology.DataDir) is not null);
         bool isMounted = isInVolume && !argument.Value.Contains("/../", StringComparison.Ordinal);
         bool needsMount = isPath && argument.Value.Length > 0 && topology.ManagedBy != EtcdManager.Systemd;
         if (needsMount && !isMounted)
         {
             throw new EtcdTopologyException(
-                EtcdError.ExtraArgPathNotMounted, argument.Name, argument.Value, certificates, topology.DataDirectory);
+                EtcdError.ExtraArgPathNotMounted, argument.Name, argument.Value, certificates, topology.DataDir);
         }
     }
 

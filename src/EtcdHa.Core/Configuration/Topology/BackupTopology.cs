@@ -25,20 +25,20 @@ internal sealed class BackupTopology
         ImageTag = saved.ImageTag,
         ImageName = saved.ImageName,
         ImageDigest = saved.ImageDigest,
-        DataDirectory = saved.DataDirectory,
-        CertificatesDirectory = saved.CertificatesDirectory,
+        DataDir = saved.DataDir,
+        CertificatesDir = saved.CertificatesDir,
         ClientPort = saved.ClientPort,
         PeerPort = saved.PeerPort,
         MetricsPort = saved.MetricsPort,
-        KeyAlgorithm = saved.KeyAlgorithm,
-        CertificateValidity = saved.CertificateValidity,
-        CaCertificateValidity = saved.CaCertificateValidity,
+        EncryptionAlgorithm = saved.EncryptionAlgorithm,
+        CertificateValidityPeriod = saved.CertificateValidityPeriod,
+        CaCertificateValidityPeriod = saved.CaCertificateValidityPeriod,
         Kubelet = saved.Kubelet,
         ThroughSsh = saved.ThroughSsh,
         HealthCheckTimeout = saved.HealthCheckTimeout,
         ExtraArgs = saved.ExtraArgs,
         ExtraEnvs = saved.ExtraEnvs,
-        OmittedArgs = saved.OmittedArgs,
+        OmitArgs = saved.OmitArgs,
         Patches = saved.Patches,
         CisHardening = saved.CisHardening,
         ManagedBy = saved.ManagedBy,
@@ -46,13 +46,13 @@ internal sealed class BackupTopology
         ServerCertSans = saved.ServerCertSans,
         PeerCertSans = saved.PeerCertSans,
         InitialClusterToken = saved.InitialClusterToken,
-        IsTokenGenerated = saved.IsTokenGenerated,
+        InitialClusterTokenGenerated = saved.InitialClusterTokenGenerated,
         ClusterId = saved.ClusterId,
         ClusterUid = saved.ClusterUid,
-        IsMemberListGuessed = saved.IsMemberListGuessed,
-        Ssh = new() { UserName = saved.Ssh.UserName, Port = saved.Ssh.Port },
+        MemberListGuessed = saved.MemberListGuessed,
+        Ssh = new() { User = saved.Ssh.User, Port = saved.Ssh.Port },
         ControlPlane = saved.ControlPlane?.Select(Allowed).ToArray(),
-        ControlPlaneCertificatesDirectory = saved.ControlPlaneCertificatesDirectory,
+        ControlPlaneCertificatesDir = saved.ControlPlaneCertificatesDir,
         BackupSchedule = saved.BackupSchedule,
 
         // By default, the first member would get the CA key.
@@ -62,7 +62,7 @@ internal sealed class BackupTopology
     private static EtcdMember Allowed(EtcdMember saved) => new(saved.Name, saved.Address)
     {
         DnsName = saved.DnsName,
-        SshTarget = saved.SshTarget is null ? null : Allowed(saved.SshTarget),
+        Ssh = saved.Ssh is null ? null : Allowed(saved.Ssh),
         ClientPort = saved.ClientPort,
         PeerPort = saved.PeerPort,
         MetricsPort = saved.MetricsPort,
@@ -70,11 +70,11 @@ internal sealed class BackupTopology
         PeerCertSans = saved.PeerCertSans,
         ExtraArgs = saved.ExtraArgs,
         ExtraEnvs = saved.ExtraEnvs,
-        OmittedArgs = saved.OmittedArgs,
+        OmitArgs = saved.OmitArgs,
         Patches = saved.Patches,
         Kubelet = saved.Kubelet,
         UnknownSettings = saved.UnknownSettings,
     };
 
-    private static EtcdSshTarget Allowed(EtcdSshTarget saved) => new(saved.HostName, saved.Port, saved.UserName);
+    private static EtcdSshTarget Allowed(EtcdSshTarget saved) => new(saved.Host, saved.Port, saved.User);
 }

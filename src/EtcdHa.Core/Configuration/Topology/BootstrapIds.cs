@@ -101,12 +101,12 @@ internal static class BootstrapIds
         return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the topology expects cluster {bootstrapId}. The running "
             + "cluster was bootstrapped with different members, peer URLs or initial-cluster-token than the topology has. This is normal "
             + "if members were removed or moved after the bootstrap. If no member was removed or moved, the data directory "
-            + $"{topology.DataDirectory} contains the data of an older cluster.";
+            + $"{topology.DataDir} contains the data of an older cluster.";
     }
 
     private static string LeftoverDataMessage(EtcdTopology topology, RunningIds answer, string own) =>
         $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the other members run in the topology's cluster {own}. etcd logs "
-        + $"\"cluster ID mismatch\". The member's data directory {topology.DataDirectory} is left over from another cluster. Unless you "
+        + $"\"cluster ID mismatch\". The member's data directory {topology.DataDir} is left over from another cluster. Unless you "
         + "need that data, stop the member, move the directory aside and start the member again.";
 
     // The members report different IDs, and none is expected. Only the operator can decide which cluster has the correct data.

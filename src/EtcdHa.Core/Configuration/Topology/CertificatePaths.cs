@@ -30,7 +30,7 @@ internal static class CertificatePaths
         }
 
         string? given = Flags.TryGetValue(file, out string? flag) ? member.ExtraValue(topology, flag) : null;
-        return given ?? $"{topology.CertificatesDirectory}/{file}";
+        return given ?? $"{topology.CertificatesDir}/{file}";
     }
 
     /// <summary>
@@ -42,7 +42,7 @@ internal static class CertificatePaths
 
     /// <summary>Checks whether all of a member's files have kubeadm's paths.</summary>
     public static bool HasDefaultPaths(this EtcdMember member, EtcdTopology topology)
-        => Flags.Keys.All(file => member.PathOf(topology, file) == $"{topology.CertificatesDirectory}/{file}");
+        => Flags.Keys.All(file => member.PathOf(topology, file) == $"{topology.CertificatesDir}/{file}");
 
     /// <summary>Checks whether a member presents the same certificate file to clients and to peers.</summary>
     public static bool HasOneCertificate(this EtcdMember member, EtcdTopology topology)

@@ -53,7 +53,7 @@ internal static class ControlPlaneRules
     /// <exception cref="EtcdTopologyException"><c>ControlPlaneDirectoryMismatch</c>.</exception>
     public static void RequireOneDirectory(EtcdTopology topology, IEnumerable<EtcdSshTarget> hosts, string directory)
     {
-        string current = topology.ControlPlaneCertificatesDirectory;
+        string current = topology.ControlPlaneCertificatesDir;
         EtcdSshTarget?[] others = [.. topology.ControlPlaneHosts().Except(hosts.Select(topology.FindControlPlaneHost))];
         if (directory != current && others.Length > 0)
         {
@@ -69,15 +69,15 @@ internal static class ControlPlaneRules
         foreach (EtcdSshTarget host in topology.ControlPlaneHosts())
         {
             SshNames.Check(host);
-            MemberRules.CheckPort(host.HostName, "SSH", host.Port);
-            MemberRules.CheckTimeout(host.ConnectTimeout, host.HostName);
+            MemberRules.CheckPort(host.Host, "SSH", host.Port);
+            MemberRules.CheckTimeout(host.ConnectTimeout, host.Host);
             if (!seen.Add(Endpoint(host, topology)))
             {
-                throw new EtcdTopologyException(EtcdError.ControlPlaneHostDuplicate, host.HostName);
+                throw new EtcdTopologyException(EtcdError.ControlPlaneHostDuplicate, host.Host);
             }
         }
     }
 
     private static string Endpoint(EtcdSshTarget host, EtcdTopology topology) => EtcdUrls.HostAndPort(
-        IpLiteral.Canonical(host.HostName.ToLowerInvariant()), host.Port ?? topology.Ssh.Port ?? EtcdSshTarget.DefaultPort);
+        IpLiteral.Canonical(host.Host.ToLowerInvariant()), host.Port ?? topology.Ssh.Port ?? EtcdSshTarget.DefaultPort);
 }

@@ -16,7 +16,7 @@ internal static class EtcdIds
     public const string DefaultToken = "etcd-cluster";
 
     /// <summary>The IDs cannot be computed until the topology's token has been generated.</summary>
-    public static bool AreKnown(EtcdTopology topology) => topology is not { InitialClusterToken: null, IsTokenGenerated: true };
+    public static bool AreKnown(EtcdTopology topology) => topology is not { InitialClusterToken: null, InitialClusterTokenGenerated: true };
 
     /// <summary>
     /// A custom token makes the IDs unique. With etcd's default token, two clusters on the same addresses get the same IDs.

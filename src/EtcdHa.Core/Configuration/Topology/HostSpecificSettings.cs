@@ -7,7 +7,7 @@ internal sealed class HostSpecificSettings(EtcdTopology source, IReadOnlyList<Et
     public bool Includes(EtcdNameValue argument) => ArgumentRules.IsLocation(argument.Name) || IsAboutOldHost(argument.Value)
         || (argument.Name == WalVolume.Flag && source.ManagedBy == EtcdManager.Systemd);
 
-    public bool Includes(EtcdPatch patch) => IsAboutOldHost(patch.Content);
+    public bool Includes(EtcdPatch patch) => IsAboutOldHost(patch.Patch);
 
     private bool IsAboutOldHost(string text) => old.Any(member => member.IsMentionedIn(text));
 }

@@ -19,7 +19,7 @@ internal static class MemberArguments
     {
         ExtraArgs = [.. topology.ExtraArgs.Where(a => member.ExtraArgs.All(own => own.Name != a.Name)), .. member.ExtraArgs],
         ExtraEnvs = [.. topology.ExtraEnvs.Where(e => member.ExtraEnvs.All(own => own.Name != e.Name)), .. member.ExtraEnvs],
-        OmittedArgs = [.. topology.OmittedArgs.Union(member.OmittedArgs)],
+        OmitArgs = [.. topology.OmitArgs.Union(member.OmitArgs)],
         Patches = [.. topology.Patches.Except(member.Patches), .. member.Patches],
     };
 
@@ -32,7 +32,7 @@ internal static class MemberArguments
     {
         Address = address,
         ExtraArgs = [.. member.ExtraArgs.Select(a => new EtcdNameValue(a.Name, EtcdUrls.WithHost(a.Value, member.Address, address)))],
-        Patches = [.. member.Patches.Select(patch => patch with { Content = AddressOf(member).Replace(patch.Content, address) })],
+        Patches = [.. member.Patches.Select(patch => patch with { Patch = AddressOf(member).Replace(patch.Patch, address) })],
     };
 
     /// <summary>Returns a member on a different host. Its SSH target also changes, so that SSH does not connect to the old host.</summary>
@@ -42,7 +42,7 @@ internal static class MemberArguments
         address = TopologyRules.ValidateMemberOnHost(member with { Address = address }).Address;
         return address == member.Address ? member : member.At(address) with
         {
-            SshTarget = member.SshTarget is null ? null : member.SshTarget with { HostName = address, HostKeyFingerprint = null },
+            Ssh = member.Ssh is null ? null : member.Ssh with { Host = address, HostKeyFingerprint = null },
         };
     }
 

@@ -18,7 +18,7 @@ internal static class MemberRules
         CheckPort(member.Name, "client", member.ClientPort);
         CheckPort(member.Name, "peer", member.PeerPort);
         CheckPort(member.Name, "metrics", member.MetricsPort);
-        if (member.SshTarget is EtcdSshTarget target)
+        if (member.Ssh is EtcdSshTarget target)
         {
             RejectLocal(member);
             SshNames.Check(target);
@@ -83,7 +83,7 @@ internal static class MemberRules
     /// <exception cref="EtcdTopologyException"><c>MemberAddressLoopback</c>: SSH would make the workstation the member's host.</exception>
     public static EtcdSshTarget SshTargetOrDefault(this EtcdMember member, int? port = null, string? userName = null)
     {
-        if (member.SshTarget is { } own)
+        if (member.Ssh is { } own)
         {
             return own;
         }
@@ -234,8 +234,8 @@ internal static class MemberRules
     }
 
     private static string SshEndpoint(EtcdMember member, EtcdTopology topology) => EtcdUrls.HostAndPort(
-        IpLiteral.Canonical(member.SshTarget?.HostName.ToLowerInvariant() ?? member.Address),
-        member.SshTarget?.Port ?? topology.Ssh.Port ?? EtcdSshTarget.DefaultPort);
+        IpLiteral.Canonical(member.Ssh?.Host.ToLowerInvariant() ?? member.Address),
+        member.Ssh?.Port ?? topology.Ssh.Port ?? EtcdSshTarget.DefaultPort);
 
     private static void RejectDuplicates(IReadOnlyList<EtcdMember> members, Func<EtcdMember, string> key, EtcdError errorId)
     {

@@ -56,19 +56,19 @@ internal static partial class PatchFields
         bool isList = patch.Type == EtcdPatchType.Json;
         try
         {
-            JsonNode? content = JsonNode.Parse(patch.Content);
+            JsonNode? content = JsonNode.Parse(patch.Patch);
             bool hasExpectedType = isList ? content is JsonArray : content is JsonObject;
             if (content is null || !hasExpectedType)
             {
                 throw new EtcdTopologyException(
-                    EtcdError.PatchInvalid, patch.Content, $"a {NameOf(patch.Type)} patch must be a {(isList ? "list" : "mapping")}");
+                    EtcdError.PatchInvalid, patch.Patch, $"a {NameOf(patch.Type)} patch must be a {(isList ? "list" : "mapping")}");
             }
 
             return content;
         }
         catch (JsonException e)
         {
-            throw new EtcdTopologyException(e, EtcdError.PatchInvalid, patch.Content, e.Message.TrimEnd('.'));
+            throw new EtcdTopologyException(e, EtcdError.PatchInvalid, patch.Patch, e.Message.TrimEnd('.'));
         }
     }
 

@@ -16,10 +16,10 @@ internal static partial class SettingsRules
     {
         KubernetesVersion = KubernetesVersion.Parse(topology.KubernetesVersion).ToString(),
         KubeadmApiVersion = KubeadmApiVersions.Of(topology),
-        DataDirectory = CanonicalPath("data directory", topology.DataDirectory),
-        CertificatesDirectory = CanonicalPath("certificates directory", topology.CertificatesDirectory),
-        ControlPlaneCertificatesDirectory =
-            CanonicalPath("control plane certificates directory", topology.ControlPlaneCertificatesDirectory),
+        DataDir = CanonicalPath("data directory", topology.DataDir),
+        CertificatesDir = CanonicalPath("certificates directory", topology.CertificatesDir),
+        ControlPlaneCertificatesDir =
+            CanonicalPath("control plane certificates directory", topology.ControlPlaneCertificatesDir),
     };
 
     /// <summary>The topology must be normalized.</summary>
@@ -108,8 +108,8 @@ internal static partial class SettingsRules
         // none of the three may contain another.
         (string What, string Path)[] directories =
         [
-            ("data directory", topology.DataDirectory),
-            ("certificates directory", topology.CertificatesDirectory),
+            ("data directory", topology.DataDir),
+            ("certificates directory", topology.CertificatesDir),
             ("manifest directory", EtcdTopology.DefaultManifestDirectory),
         ];
         foreach ((string what, string path) in directories)
@@ -124,36 +124,37 @@ internal static partial class SettingsRules
 
     private static void CheckCertificates(EtcdTopology topology, KubernetesRelease release, List<string> warnings)
     {
-        if (topology.KeyAlgorithm == EtcdKeyAlgorithm.EcdsaP384 && !release.SupportsEcdsaP384)
+        if (topology.EncryptionAlgorithm == EtcdKeyAlgorithm.EcdsaP384 && !release.SupportsEcdsaP384)
         {
             throw new EtcdTopologyException(
-                EtcdError.TopologyKeyAlgorithmUnsupported, topology.KeyAlgorithm.KubeadmName(), topology.KubernetesVersion)
+                EtcdError.TopologyKeyAlgorithmUnsupported, topology.EncryptionAlgorithm.KubeadmName(), topology.KubernetesVersion)
             {
-                Subject = topology.KeyAlgorithm,
+                Subject = topology.EncryptionAlgorithm,
             };
         }
 
-        CheckValidity("leaf certificates", topology.CertificateValidity);
-        CheckValidity("CA", topology.CaCertificateValidity);
-        if (topology.CertificateValidity > topology.CaCertificateValidity)
+        CheckValidity("leaf certificates", topology.CertificateValidityPeriod);
+        CheckValidity("CA", topology.CaCertificateValidityPeriod);
+        if (topology.CertificateValidityPeriod > topology.CaCertificateValidityPeriod)
         {
             throw new EtcdTopologyException(
                 EtcdError.ValidityInvalid,
                 "leaf certificates",
-                GoDuration.Format(topology.CertificateValidity),
-                $"longer than the CA's {GoDuration.Format(topology.CaCertificateValidity)}")
+                GoDuration.Format(topology.CertificateValidityPeriod),
+                $"longer than the CA's {GoDuration.Format(topology.CaCertificateValidityPeriod)}")
             {
-                Subject = topology.CertificateValidity,
+                Subject = topology.CertificateValidityPeriod,
             };
         }
 
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = topology.KubernetesVersion };
-        if (topology.CertificateValidity > defaults.CertificateValidity || topology.CaCertificateValidity > defaults.CaCertificateValidity)
+        if (topology.CertificateValidityPeriod > defaults.CertificateValidityPeriod
+            || topology.CaCertificateValidityPeriod > defaults.CaCertificateValidityPeriod)
         {
             warnings.Add(
                 "The certificate validity is longer than kubeadm recommends. The recommended maximum is "
-                + $"{GoDuration.Format(defaults.CertificateValidity)} for leaf certificates and "
-                + $"{GoDuration.Format(defaults.CaCertificateValidity)} for the CA.");
+                + $"{GoDuration.Format(defaults.CertificateValidityPeriod)} for leaf certificates and "
+                + $"{GoDuration.Format(defaults.CaCertificateValidityPeriod)} for the CA.");
         }
     }
 

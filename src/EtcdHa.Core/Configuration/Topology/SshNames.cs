@@ -13,10 +13,10 @@ internal static partial class SshNames
     {
         if (ssh is EtcdSshTarget target)
         {
-            CheckHost(target.HostName);
+            CheckHost(target.Host);
         }
 
-        CheckUser(ssh.UserName);
+        CheckUser(ssh.User);
         foreach (EtcdSshTarget hop in ssh.JumpHost ?? [])
         {
             Check(hop);

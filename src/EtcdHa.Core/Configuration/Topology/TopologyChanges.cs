@@ -14,7 +14,7 @@ internal static class TopologyChanges
         EtcdMember? now = old is null ? null : old.At(changed.Address) with
         {
             Name = changed.Name,
-            SshTarget = changed.SshTarget,
+            Ssh = changed.Ssh,
 
             // A member that moves on its host keeps its old address as a SAN.
             PeerCertSans = [.. old.PeerCertSans.Union(changed.PeerCertSans.Intersect([old.Address]))],
@@ -25,11 +25,12 @@ internal static class TopologyChanges
             ControlPlane = isRemoved ? file.WithoutStackedNode(changed).ControlPlane : file.ControlPlane,
             ClusterId = desired.ClusterId ?? file.ClusterId,
             ClusterUid = desired.ClusterUid ?? file.ClusterUid,
-            IsMemberListGuessed = file.IsMemberListGuessed && desired.IsMemberListGuessed,
+            MemberListGuessed = file.MemberListGuessed && desired.MemberListGuessed,
             CaKeyHost = desired.CaKeyHost ?? file.CaKeyHost,
 
             // A generated token is stored in the staging folder, not in the user's file.
-            InitialClusterToken = file is { InitialClusterToken: null, IsTokenGenerated: true } ? null : desired.InitialClusterToken,
+            InitialClusterToken =
+                file is { InitialClusterToken: null, InitialClusterTokenGenerated: true } ? null : desired.InitialClusterToken,
             Members = isRemoved ? [.. file.Members.Where(m => m.Name != changed.Name)]
                 : now is null ? [.. file.Members, changed]
                 : [.. file.Members.Select(m => m == old ? now : m)],
@@ -64,20 +65,20 @@ internal static class TopologyChanges
     {
         ClusterId = refreshed.ClusterId,
         ClusterUid = refreshed.ClusterUid,
-        IsMemberListGuessed = refreshed.IsMemberListGuessed,
+        MemberListGuessed = refreshed.MemberListGuessed,
         CaKeyHost = refreshed.CaKeyHost,
-        DataDirectory = refreshed.DataDirectory,
+        DataDir = refreshed.DataDir,
         ControlPlane = file.ManagedBy == EtcdManager.Kubeadm ? refreshed.ControlPlane : file.ControlPlane,
         BackupSchedule = refreshed.BackupSchedule,
         InitialClusterToken = refreshed.InitialClusterToken,
-        IsTokenGenerated = refreshed.IsTokenGenerated,
+        InitialClusterTokenGenerated = refreshed.InitialClusterTokenGenerated,
         ImageRepository = refreshed.ImageRepository,
         ImageName = refreshed.ImageName,
-        OmittedArgs = refreshed.OmittedArgs,
+        OmitArgs = refreshed.OmitArgs,
         Patches = refreshed.Patches,
-        KeyAlgorithm = refreshed.KeyAlgorithm,
-        CertificateValidity = refreshed.CertificateValidity,
-        CaCertificateValidity = refreshed.CaCertificateValidity,
+        EncryptionAlgorithm = refreshed.EncryptionAlgorithm,
+        CertificateValidityPeriod = refreshed.CertificateValidityPeriod,
+        CaCertificateValidityPeriod = refreshed.CaCertificateValidityPeriod,
         HealthCheckTimeout = refreshed.HealthCheckTimeout,
         ExtraEnvs = refreshed.ExtraEnvs,
         ServerCertSans = refreshed.ServerCertSans,
@@ -85,7 +86,7 @@ internal static class TopologyChanges
         Members =
         [
             .. refreshed.Members.Select(m => file.Members.FirstOrDefault(f => (f.Name, f.Address) == (m.Name, m.Address)) is { } listed
-                ? m with { SshTarget = listed.SshTarget } : m),
+                ? m with { Ssh = listed.Ssh } : m),
         ],
     };
 }

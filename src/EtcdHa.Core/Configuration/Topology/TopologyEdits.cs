@@ -41,6 +41,6 @@ internal static class TopologyEdits
             }
         }
 
-        return TopologyRules.Validate(topology with { KeyAlgorithm = algorithm }).Topology;
+        return TopologyRules.Validate(topology with { EncryptionAlgorithm = algorithm }).Topology;
     }
 }

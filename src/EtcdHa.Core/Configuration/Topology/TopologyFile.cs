@@ -11,7 +11,7 @@ internal static class TopologyFile
 
     /// <summary>
     /// The value of <c>initialClusterToken</c> that runs etcd without a token. If the field is omitted, a token is generated (see
-    /// <see cref="EtcdTopology.IsTokenGenerated"/>).
+    /// <see cref="EtcdTopology.InitialClusterTokenGenerated"/>).
     /// </summary>
     public const string NoToken = "none";
 

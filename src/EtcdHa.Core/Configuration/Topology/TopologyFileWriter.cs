@@ -26,22 +26,24 @@ internal sealed class TopologyFileWriter
         _yaml.Text(0, "kubeadmApiVersion", KubeadmApiVersions.NonDefault(topology));
         _yaml.Text(0, "managedBy", topology.ManagedBy.Unless(defaults.ManagedBy)?.ToString());
         Image(topology);
-        _yaml.Text(0, "dataDir", topology.DataDirectory.Unless(defaults.DataDirectory));
-        _yaml.Text(0, "certificatesDir", topology.CertificatesDirectory.Unless(defaults.CertificatesDirectory));
+        _yaml.Text(0, "dataDir", topology.DataDir.Unless(defaults.DataDir));
+        _yaml.Text(0, "certificatesDir", topology.CertificatesDir.Unless(defaults.CertificatesDir));
         _yaml.Number(0, "clientPort", topology.ClientPort.Unless(defaults.ClientPort));
         _yaml.Number(0, "peerPort", topology.PeerPort.Unless(defaults.PeerPort));
         _yaml.Number(0, "metricsPort", topology.MetricsPort.Unless(defaults.MetricsPort));
-        _yaml.Text(0, "encryptionAlgorithm", topology.KeyAlgorithm.Unless(defaults.KeyAlgorithm)?.KubeadmName());
-        _yaml.Duration(0, "certificateValidityPeriod", topology.CertificateValidity.Unless(defaults.CertificateValidity));
-        _yaml.Duration(0, "caCertificateValidityPeriod", topology.CaCertificateValidity.Unless(defaults.CaCertificateValidity));
+        _yaml.Text(0, "encryptionAlgorithm", topology.EncryptionAlgorithm.Unless(defaults.EncryptionAlgorithm)?.KubeadmName());
+        _yaml.Duration(0, "certificateValidityPeriod", topology.CertificateValidityPeriod.Unless(defaults.CertificateValidityPeriod));
+        _yaml.Duration(0, "caCertificateValidityPeriod", topology.CaCertificateValidityPeriod.Unless(defaults.CaCertificateValidityPeriod));
         _yaml.Duration(0, "healthCheckTimeout", topology.HealthCheckTimeout.Unless(defaults.HealthCheckTimeout));
 
         // "none" means that the cluster has no token. An omitted field means that a token will be generated.
-        _yaml.Text(0, "initialClusterToken", topology.InitialClusterToken ?? (topology.IsTokenGenerated ? null : TopologyFile.NoToken));
-        _yaml.Flag(0, "initialClusterTokenGenerated", topology is { InitialClusterToken: not null, IsTokenGenerated: true } ? true : null);
+        _yaml.Text(
+            0, "initialClusterToken", topology.InitialClusterToken ?? (topology.InitialClusterTokenGenerated ? null : TopologyFile.NoToken));
+        _yaml.Flag(
+            0, "initialClusterTokenGenerated", topology is { InitialClusterToken: not null, InitialClusterTokenGenerated: true } ? true : null);
         _yaml.Text(0, "clusterId", topology.ClusterId);
         _yaml.Text(0, "clusterUid", topology.ClusterUid);
-        _yaml.Flag(0, "memberListGuessed", topology.IsMemberListGuessed ? true : null);
+        _yaml.Flag(0, "memberListGuessed", topology.MemberListGuessed ? true : null);
         _yaml.Text(0, "caKeyHost", topology.CaKeyHost);
         _yaml.Flag(0, "throughSsh", topology.ThroughSsh ? true : null);
         _yaml.Flag(0, "cisHardening", topology.CisHardening ? true : null);
@@ -49,7 +51,7 @@ internal sealed class TopologyFileWriter
         KubeletFields.Write(_yaml, 0, topology.Kubelet);
         Sans(0, topology.ServerCertSans, topology.PeerCertSans);
         EnvironmentFields.Write(_yaml, 0, topology.ExtraArgs, topology.ExtraEnvs);
-        ManifestChanges(0, topology.OmittedArgs, topology.Patches);
+        ManifestChanges(0, topology.OmitArgs, topology.Patches);
         if (topology.Ssh != new EtcdSshSettings())
         {
             _yaml.Line(0, "ssh:");
@@ -57,7 +59,7 @@ internal sealed class TopologyFileWriter
         }
 
         SshTargets(0, "controlPlane", topology.ControlPlane);
-        string? directory = topology.ControlPlaneCertificatesDirectory.Unless(defaults.ControlPlaneCertificatesDirectory);
+        string? directory = topology.ControlPlaneCertificatesDir.Unless(defaults.ControlPlaneCertificatesDir);
         _yaml.Text(0, "controlPlaneCertificatesDir", directory);
         BackupScheduleFields.Write(_yaml, topology.BackupSchedule);
         _yaml.Line(0, topology.Members.Count == 0 ? "members: []" : "members:");
@@ -72,7 +74,7 @@ internal sealed class TopologyFileWriter
         _yaml.Text(0, "- name", member.Name);
         _yaml.Text(2, "address", member.Address);
         _yaml.Text(2, "dnsName", member.DnsName);
-        if (member.SshTarget is EtcdSshTarget target)
+        if (member.Ssh is EtcdSshTarget target)
         {
             SshTarget(TopologySecrets.Without(target));
         }
@@ -83,7 +85,7 @@ internal sealed class TopologyFileWriter
         _yaml.Text(2, "unknownSettings", member.UnknownSettings);
         Sans(2, member.ServerCertSans, member.PeerCertSans);
         EnvironmentFields.Write(_yaml, 2, member.ExtraArgs, member.ExtraEnvs);
-        ManifestChanges(2, member.OmittedArgs, member.Patches);
+        ManifestChanges(2, member.OmitArgs, member.Patches);
         KubeletFields.Write(_yaml, 2, member.Kubelet);
     }
 
@@ -120,7 +122,7 @@ internal sealed class TopologyFileWriter
         }
 
         _yaml.Line(2, "ssh:");
-        _yaml.Text(4, "host", target.HostName);
+        _yaml.Text(4, "host", target.Host);
         SshOptions(4, target);
     }
 
@@ -140,7 +142,7 @@ internal sealed class TopologyFileWriter
                 continue;
             }
 
-            _yaml.Text(column, "- host", host.HostName);
+            _yaml.Text(column, "- host", host.Host);
             SshOptions(column + 2, host);
         }
     }
@@ -148,7 +150,7 @@ internal sealed class TopologyFileWriter
     private void SshOptions(int column, EtcdSshOptions ssh)
     {
         var target = ssh as EtcdSshTarget;
-        _yaml.Text(column, "user", ssh.UserName);
+        _yaml.Text(column, "user", ssh.User);
         _yaml.Number(column, "port", ssh.Port);
         Texts(column, "identityFile", ssh.IdentityFile);
         Texts(column, "certificateFile", ssh.CertificateFile);

@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Configuration.Topology;
 internal static class TopologySecrets
 {
     public static bool AreIn(EtcdTopology topology)
-        => topology.Members.Any(m => m.SshTarget is EtcdSshTarget target && AreIn(target)) || (topology.Ssh.JumpHost ?? []).Any(AreIn)
+        => topology.Members.Any(m => m.Ssh is EtcdSshTarget target && AreIn(target)) || (topology.Ssh.JumpHost ?? []).Any(AreIn)
             || topology.ControlPlaneHosts().Any(AreIn);
 
     /// <summary>The secrets of the target's jump hosts are not removed.</summary>

@@ -10,7 +10,7 @@ internal static class WalVolume
 
     /// <summary>Returns the host directory to mount for a member; null if the member needs no such volume.</summary>
     public static string? Of(EtcdTopology topology, EtcdMember member)
-        => member.ExtraValue(topology, Flag) is { } log ? DirectoryOf(log, topology.DataDirectory) : null;
+        => member.ExtraValue(topology, Flag) is { } log ? DirectoryOf(log, topology.DataDir) : null;
 
     /// <summary>
     /// Returns the directory to mount for a value of <c>wal-dir</c>. Returns null if the log is in the data directory, or if its parent is

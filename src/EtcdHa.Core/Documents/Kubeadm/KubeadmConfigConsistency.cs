@@ -22,13 +22,13 @@ internal static class KubeadmConfigConsistency
             (MemberArguments.InitialClusterToken, i => members[i].Token),
             ("imageRepository", i => files[i].Config.ImageRepository ?? files[i].Config.ClusterImageRepository),
             ("imageTag", i => files[i].Config.ImageTag),
-            ("dataDir", i => files[i].Config.DataDirectory ?? defaults.DataDirectory),
-            ("certificatesDir", i => files[i].Config.CertificatesDirectory ?? defaults.CertificatesDirectory),
-            ("encryptionAlgorithm", i => files[i].Config.EncryptionAlgorithm ?? defaults.KeyAlgorithm.KubeadmName()),
+            ("dataDir", i => files[i].Config.DataDirectory ?? defaults.DataDir),
+            ("certificatesDir", i => files[i].Config.CertificatesDirectory ?? defaults.CertificatesDir),
+            ("encryptionAlgorithm", i => files[i].Config.EncryptionAlgorithm ?? defaults.EncryptionAlgorithm.KubeadmName()),
             ("certificateValidityPeriod",
-                i => GoDuration.Format(files[i].Config.CertificateValidityPeriod ?? defaults.CertificateValidity)),
+                i => GoDuration.Format(files[i].Config.CertificateValidityPeriod ?? defaults.CertificateValidityPeriod)),
             ("caCertificateValidityPeriod",
-                i => GoDuration.Format(files[i].Config.CaCertificateValidityPeriod ?? defaults.CaCertificateValidity)),
+                i => GoDuration.Format(files[i].Config.CaCertificateValidityPeriod ?? defaults.CaCertificateValidityPeriod)),
             ("the health check timeout", i => GoDuration.Format(files[i].Config.HealthCheckTimeout ?? defaults.HealthCheckTimeout)),
         ];
         foreach ((string what, Func<int, string?> value) in common)

@@ -58,11 +58,12 @@ internal static partial class KubeadmConfigImport
             KubeadmApiVersion = config.ApiVersion,
             ImageRepository = config.ImageRepository ?? config.ClusterImageRepository,
             ImageTag = config.ImageTag,
-            DataDirectory = config.DataDirectory ?? defaults.DataDirectory,
-            CertificatesDirectory = config.CertificatesDirectory ?? defaults.CertificatesDirectory,
-            KeyAlgorithm = config.EncryptionAlgorithm is null ? defaults.KeyAlgorithm : Algorithm(file.Source, config.EncryptionAlgorithm),
-            CertificateValidity = config.CertificateValidityPeriod ?? defaults.CertificateValidity,
-            CaCertificateValidity = config.CaCertificateValidityPeriod ?? defaults.CaCertificateValidity,
+            DataDir = config.DataDirectory ?? defaults.DataDir,
+            CertificatesDir = config.CertificatesDirectory ?? defaults.CertificatesDir,
+            EncryptionAlgorithm =
+                config.EncryptionAlgorithm is null ? defaults.EncryptionAlgorithm : Algorithm(file.Source, config.EncryptionAlgorithm),
+            CertificateValidityPeriod = config.CertificateValidityPeriod ?? defaults.CertificateValidityPeriod,
+            CaCertificateValidityPeriod = config.CaCertificateValidityPeriod ?? defaults.CaCertificateValidityPeriod,
             HealthCheckTimeout = config.HealthCheckTimeout ?? defaults.HealthCheckTimeout,
         };
     }

@@ -59,7 +59,7 @@ internal static class EtcdManifest
         EtcdTopology own = topology.For(member);
         string? log = WalVolume.Of(topology, member);
         bool hasOwnImage = (own.ImageName ?? own.ImageDigest) is not null;
-        if (own.Patches.Count + own.OmittedArgs.Count == 0 && log is null && !hasOwnImage)
+        if (own.Patches.Count + own.OmitArgs.Count == 0 && log is null && !hasOwnImage)
         {
             return manifest;
         }
@@ -95,8 +95,8 @@ internal static class EtcdManifest
     {
         var shape = new EtcdManifestShape { ChecksCorruption = true, NotifiesWatchProgress = true };
         return shape.RenamedArguments(false).Zip(shape.RenamedArguments(true), (old, now) => new[] { old.Name, now.Name })
-            .Where(names => names.Any(own.OmittedArgs.Contains)).SelectMany(names => names)
-            .Union(own.OmittedArgs).Except(own.ExtraArgs.Select(argument => argument.Name));
+            .Where(names => names.Any(own.OmitArgs.Contains)).SelectMany(names => names)
+            .Union(own.OmitArgs).Except(own.ExtraArgs.Select(argument => argument.Name));
     }
 
     private static JsonObject Apply(JsonObject pod, EtcdPatch patch)
@@ -113,11 +113,11 @@ internal static class EtcdManifest
             PatchResult result = content.Deserialize<JsonPatch>()!.Apply(pod);
             return result is { IsSuccess: true, Result: JsonObject patched } ? patched
                 : throw new EtcdTopologyException(
-                    EtcdError.PatchInvalid, patch.Content, result.Error?.TrimEnd('.') ?? "the result is no pod");
+                    EtcdError.PatchInvalid, patch.Patch, result.Error?.TrimEnd('.') ?? "the result is no pod");
         }
         catch (Exception e) when (e is JsonException or Json.Pointer.PointerParseException or InvalidOperationException)
         {
-            throw new EtcdTopologyException(e, EtcdError.PatchInvalid, patch.Content, e.Message.TrimEnd('.'));
+            throw new EtcdTopologyException(e, EtcdError.PatchInvalid, patch.Patch, e.Message.TrimEnd('.'));
         }
     }
 

@@ -13,17 +13,17 @@ internal static class ManifestPatches
     public static EtcdTopology Add(EtcdTopology topology, IReadOnlyDictionary<string, EtcdPod> pods)
     {
         EtcdMember[] found = [.. topology.Members.Where(m => pods.ContainsKey(m.Name)).Select(m => Describe(topology, m, pods[m.Name]))];
-        string[] omitted = [.. found[0].OmittedArgs.Where(flag => found.All(m => m.OmittedArgs.Contains(flag)))];
+        string[] omitted = [.. found[0].OmitArgs.Where(flag => found.All(m => m.OmitArgs.Contains(flag)))];
         IReadOnlyList<EtcdPatch> patches = found.All(m => m.Patches.SequenceEqual(found[0].Patches)) && !MentionsAddress(found[0])
             ? found[0].Patches : [];
         return topology with
         {
-            OmittedArgs = omitted,
+            OmitArgs = omitted,
             Patches = patches,
             Members =
             [
                 .. topology.Members.Select(member => Array.Find(found, m => m.Name == member.Name) is { } own
-                    ? own with { OmittedArgs = [.. own.OmittedArgs.Except(omitted)], Patches = [.. own.Patches.Except(patches)] }
+                    ? own with { OmitArgs = [.. own.OmitArgs.Except(omitted)], Patches = [.. own.Patches.Except(patches)] }
                     : member with { Patches = patches.Count > 0 ? [] : found[0].At(member.Address).Patches }),
             ],
         };
@@ -66,7 +66,7 @@ internal static class ManifestPatches
 
         return member with
         {
-            OmittedArgs = [.. written.Settings.Keys.Except(found.Settings.Keys).Where(ArgumentRules.CanOmit).Order(StringComparer.Ordinal)],
+            OmitArgs = [.. written.Settings.Keys.Except(found.Settings.Keys).Where(ArgumentRules.CanOmit).Order(StringComparer.Ordinal)],
             Patches = [.. patches],
         };
     }

@@ -91,7 +91,7 @@ internal static class MemberSteps
                 .Select(path => new DirectoryStep(path, DirectoryMode, Enforce: false));
         }
 
-        string root = topology.CertificatesDirectory;
+        string root = topology.CertificatesDir;
         return
         [
             new(UnixPath.Parent(root), DirectoryMode, Enforce: false),
@@ -110,7 +110,7 @@ internal static class MemberSteps
     {
         string path = member.PathOf(topology, file.RelativePath);
         int mode = topology.CisHardening ? PrivateFileMode : ModeOf(file.RelativePath);
-        string stageIn = member.HasDefaultPaths(topology) ? topology.CertificatesDirectory : UnixPath.Parent(path);
+        string stageIn = member.HasDefaultPaths(topology) ? topology.CertificatesDir : UnixPath.Parent(path);
         return File(path, file.Content, HostStep.RootOwner, mode, stageIn) with
         {
             Access = access with { Needs = CertificatePaths.Flags.ContainsKey(file.RelativePath) ? Read : 0 },
@@ -142,8 +142,8 @@ internal static class MemberSteps
     /// <summary>Creates the data directory and the manifest, as <c>kubeadm init phase etcd local</c> does.</summary>
     public static IReadOnlyList<HostStep> StaticPod(EtcdTopology topology, EtcdMember member, string manifest, AccessPolicy access) =>
     [
-        new MoveAsideStep(topology.DataDirectory, WalDirectory(topology, member)),
-        new DirectoryStep(topology.DataDirectory, PrivateDirectoryMode, Enforce: true)
+        new MoveAsideStep(topology.DataDir, WalDirectory(topology, member)),
+        new DirectoryStep(topology.DataDir, PrivateDirectoryMode, Enforce: true)
         {
             Owner = topology.CisHardening ? "etcd:etcd" : HostStep.RootOwner,
             Access = access with { Needs = Write },
@@ -159,7 +159,7 @@ internal static class MemberSteps
 
     /// <summary>Returns the write-ahead log directory.</summary>
     internal static string WalDirectory(EtcdTopology topology, EtcdMember member)
-        => member.ExtraValue(topology, "wal-dir") ?? UnixPath.Join(topology.DataDirectory, "member/wal");
+        => member.ExtraValue(topology, "wal-dir") ?? UnixPath.Join(topology.DataDir, "member/wal");
 
     internal static FileStep Manifest(string text)
         => new(ManifestPath, Utf8(text), HostStep.RootOwner, PrivateFileMode, UnixPath.Parent(EtcdTopology.DefaultManifestDirectory))

@@ -129,7 +129,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
 
                 // Try the next member if the snapshot is damaged, or if its data differs from the others'. The second case needs three
                 // healthy members, because fewer cannot form a majority that shows which data is correct.
-                bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
+                bool isAnotherBetter = isDifferent && view.Quorum.Healthy > 2;
                 bool hasNext = i + 1 < order.Length;
                 bool isNextHealthy = hasNext && order[i + 1].ServingState == EtcdServingState.Serving;
                 bool isDamaged = snapshot.Findings.Count > 0;

@@ -59,7 +59,7 @@ internal sealed class SalvageSource : IDisposable
         ClusterContext context, EtcdMember member, string? path, string folder, CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
-        path = (path ?? context.Topology.DataDirectory).TrimEnd('/');
+        path = (path ?? context.Topology.DataDir).TrimEnd('/');
         string[] files = await session.QueryAsync(FilesQuery(context.Topology, member, path), cancellationToken);
         if (files is not [var database, .. var logs])
         {

@@ -144,7 +144,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         },
         new("reissue-certificates", "Reissue the members' certificates without a restart, and verify that etcd presents them")
         {
-            Pending = OnMembers($"replace the certificates signed by {Outgoing} in {Topology.CertificatesDirectory}"),
+            Pending = OnMembers($"replace the certificates signed by {Outgoing} in {Topology.CertificatesDir}"),
             Apply = Rotator.ReissueAsync,
         },
         CopyToControlPlane("reissue-api-server-client", "Reissue the API servers' client certificate", state),
@@ -182,7 +182,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("replace-certificates", "Give every member the new CA and new certificates")
         {
-            Pending = OnMembers($"replace the CA and all certificates in {Topology.CertificatesDirectory}"),
+            Pending = OnMembers($"replace the CA and all certificates in {Topology.CertificatesDir}"),
             Apply = Rotator.ReplaceAllAsync,
         },
         new("restart-all-members", "Restart all members together, and wait until they are healthy")
@@ -201,7 +201,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     {
         Pending = Change.OnHosts(
             state.ControlPlane.Select(host => host.Name),
-            $"write etcd/ca.crt and apiserver-etcd-client.* in {Topology.ControlPlaneCertificatesDirectory}"),
+            $"write etcd/ca.crt and apiserver-etcd-client.* in {Topology.ControlPlaneCertificatesDir}"),
         Apply = token => Rotator.CopyToControlPlaneAsync(state, token),
     };
 

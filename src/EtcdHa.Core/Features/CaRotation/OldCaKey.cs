@@ -13,7 +13,7 @@ internal sealed class OldCaKey(EtcdTopology topology)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    private readonly string _key = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaKeyFile);
+    private readonly string _key = UnixPath.Join(topology.CertificatesDir, KubeadmCertificates.CaKeyFile);
 
     public string Path => _key + ".etcdha-old";
 

@@ -12,11 +12,11 @@ namespace EtcdHa.Core.Features.CaRotation;
 internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder, StagedRotation rotation, OperationLog log)
 {
     /// <summary>The file with the CAs that etcd trusts.</summary>
-    public string MemberCaPath { get; } = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
+    public string MemberCaPath { get; } = UnixPath.Join(topology.CertificatesDir, KubeadmCertificates.CaCertificateFile);
 
     /// <summary>The path of the CA file that an API server uses to verify the members.</summary>
     public string ApiServerCaPath { get; } =
-        UnixPath.Join(topology.ControlPlaneCertificatesDirectory, KubeadmCertificates.CaCertificateFile);
+        UnixPath.Join(topology.ControlPlaneCertificatesDir, KubeadmCertificates.CaCertificateFile);
 
     /// <summary>Returns the text of a file on a host, or an empty string if the file does not exist.</summary>
     public static Task<string> ReadAsync(HostSession session, string path, CancellationToken cancellationToken)
@@ -45,7 +45,7 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
             .. names.Select(name => new StagedFile(name, folder.Files.Read(folder.CaPath(name, ""))))
                 .Where(file => file.Content.Length > 0),
         ];
-        FileStep[] steps = [.. MemberSteps.RootFiles(topology.CertificatesDirectory, files, keepsAccess: true)];
+        FileStep[] steps = [.. MemberSteps.RootFiles(topology.CertificatesDir, files, keepsAccess: true)];
         HostState state = await session.ObserveAsync(steps, cancellationToken);
         IEnumerable<FileStep> desired = steps.Where(s => !StagedFile.IsKeyPath(s.Path) || topology.HoldsCaKey(member));
         return (state, StepComparer.Compare([.. desired], state));

@@ -190,7 +190,7 @@ internal sealed class RenewalInspector(ClusterContext context)
         {
             throw new EtcdHostException(
                 EtcdError.CertificatesDirectoryMismatch, session.HostName, string.Join(", ", others),
-                context.Topology.CertificatesDirectory)
+                context.Topology.CertificatesDir)
             {
                 Subject = member,
             };

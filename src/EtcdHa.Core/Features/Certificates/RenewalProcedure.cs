@@ -69,11 +69,12 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
             throw new EtcdTopologyException(EtcdError.KeyAlgorithmIsClusterWide, algorithm.KubeadmName()) { Subject = algorithm };
         }
 
-        if (request.Within >= Topology.CertificateValidity)
+        if (request.Within >= Topology.CertificateValidityPeriod)
         {
             context.Events.Warning(
-                $"The topology's certificateValidityPeriod ({Topology.CertificateValidity.TotalDays:0.#} days) does not exceed the renewal "
-                    + "threshold (-Within), so the new certificates will be due for renewal as soon as they are issued.");
+                $"The topology's certificateValidityPeriod ({Topology.CertificateValidityPeriod.TotalDays:0.#} days) does not "
+                    + "exceed the renewal threshold (-Within), so the new certificates will be due for renewal as soon as they are "
+                    + "issued.");
         }
 
         _request = request;
@@ -111,13 +112,13 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
             },
             new("renew-members", "Renew one member at a time, and verify that it serves the new certificates")
             {
-                Pending = [.. signed.SelectMany(m => Change.On(m.Member, $"replace {Names(m)} in {Topology.CertificatesDirectory}"))],
+                Pending = [.. signed.SelectMany(m => Change.On(m.Member, $"replace {Names(m)} in {Topology.CertificatesDir}"))],
                 Apply = token => _renewal.RenewAllAsync(signed, Context.Events.Detail, token),
             },
             new Phase("renew-control-plane", "Renew the API servers' client certificate, and test it against every member")
             {
                 Pending = Change.OnHosts(
-                    state.ControlPlane.Select(h => h.Name), $"replace {ClientName} in {Topology.ControlPlaneCertificatesDirectory}"),
+                    state.ControlPlane.Select(h => h.Name), $"replace {ClientName} in {Topology.ControlPlaneCertificatesDir}"),
                 Apply = token => RenewControlPlaneAsync(state.ControlPlane, token),
             }.When(requested.Length == 0),
         ])

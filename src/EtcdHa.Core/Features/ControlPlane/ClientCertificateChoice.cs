@@ -104,7 +104,8 @@ internal sealed class ClientCertificateChoice(ClusterContext context, HostSessio
         // etcd takes the user from the common name, so an imported certificate's names must be kept.
         CertificateDocument? old = StagedMember.ReadCertificate(_folder, _folder.CertificatePath(member, Name))?.Document;
         CertificateProfile profile = old is null ? ProfileOf(member) : ProfileOf(member).Renewing(old);
-        using PemWithKey issued = CertificateFactory.CreateLeaf(profile, issuer, Topology.KeyAlgorithm, Now, Topology.CertificateValidity);
+        using PemWithKey issued =
+            CertificateFactory.CreateLeaf(profile, issuer, Topology.EncryptionAlgorithm, Now, Topology.CertificateValidityPeriod);
         return ClientOf(issued.Pem, issued.KeyPem.ToArray());
     }
 

@@ -119,7 +119,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
 
     private EtcdTopology With(EtcdTopology copy, IReadOnlyList<EtcdSshTarget> hosts)
     {
-        copy = copy with { ControlPlane = copy.ControlPlane ?? Topology.ControlPlane, ControlPlaneCertificatesDirectory = directory };
+        copy = copy with { ControlPlane = copy.ControlPlane ?? Topology.ControlPlane, ControlPlaneCertificatesDir = directory };
 
         // Hosts from the cmdlet's parameter replace their entries. Otherwise the entries are kept, because rewriting one would lose the
         // relative paths in its SSH settings.

@@ -18,12 +18,12 @@ internal sealed class ClientRenewal(ClusterContext context, HostSession session,
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
-    private CertificateFile _onHost = CertificateFile.OfApiServer(context.Topology.ControlPlaneCertificatesDirectory, manifest: null)[1];
+    private CertificateFile _onHost = CertificateFile.OfApiServer(context.Topology.ControlPlaneCertificatesDir, manifest: null)[1];
     private EtcdCertificateStatus? _old;
 
     private EtcdTopology Topology => context.Topology;
 
-    private string Directory => Topology.ControlPlaneCertificatesDirectory;
+    private string Directory => Topology.ControlPlaneCertificatesDir;
 
     /// <summary>
     /// Checks whether the certificate is invalid or expires within the given time. Call <see cref="ObserveAsync"/> first.

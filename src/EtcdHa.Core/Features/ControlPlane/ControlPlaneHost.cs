@@ -48,7 +48,7 @@ internal sealed record ControlPlaneHost(
     }
 
     /// <summary>The names and addresses by which the topology or Kubernetes may know the host.</summary>
-    public IEnumerable<string> Names => [Target.HostName, .. Answer.Values("control-plane-name"), .. Addresses];
+    public IEnumerable<string> Names => [Target.Host, .. Answer.Values("control-plane-name"), .. Addresses];
 
     /// <summary>The groups of components that a command has stopped, and has not started again.</summary>
     public IEnumerable<StoppedControlPlane> Stopped => Groups.Where(group => Answer.Of(group.IsStoppedQuery));

@@ -40,7 +40,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
                 [
                     .. On(
                         _ => true,
-                        $"write the missing or invalid etcd client certificate files in {Topology.ControlPlaneCertificatesDirectory}"),
+                        $"write the missing or invalid etcd client certificate files in {Topology.ControlPlaneCertificatesDir}"),
                     .. On(server => server.IsDue, $"set --etcd-servers in {ApiServerFacts.Path}"),
                     .. On(server => server.Restarts, "restart the API server"),
                 ],

@@ -94,11 +94,11 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
     protected EtcdMember LikeListedMember(EtcdClusterMember entry, bool keepsHostKeyPolicy)
     {
         string host = UrlOf(entry).Host;
-        EtcdSshTarget? like = (Given.Members.FirstOrDefault(m => m.Name == entry.Name) ?? Given.Members[0]).SshTarget;
+        EtcdSshTarget? like = (Given.Members.FirstOrDefault(m => m.Name == entry.Name) ?? Given.Members[0]).Ssh;
         EtcdHostKeyPolicy? policy = keepsHostKeyPolicy && like?.HostKeyPolicy != EtcdHostKeyPolicy.Pinned ? like?.HostKeyPolicy : null;
         return new(entry.Name, host)
         {
-            SshTarget = like is null ? null : like with { HostName = host, HostKeyFingerprint = null, HostKeyPolicy = policy },
+            Ssh = like is null ? null : like with { Host = host, HostKeyFingerprint = null, HostKeyPolicy = policy },
         };
     }
 

@@ -38,7 +38,8 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         // Use the staged CA and cluster ID only if the staging folder is the topology's. Otherwise the refresh could follow another cluster
         // that now runs on one of the topology's addresses.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, Given);
-        EtcdTopology stale = isStagedOwn && Given.IsTokenGenerated && (Given.ClusterId ?? staged!.ClusterId) == staged!.ClusterId
+        EtcdTopology stale = isStagedOwn && Given.InitialClusterTokenGenerated
+            && (Given.ClusterId ?? staged!.ClusterId) == staged!.ClusterId
             ? Given with { InitialClusterToken = staged.InitialClusterToken, ClusterId = staged.ClusterId }
             : Given;
         ClusterIdentity known = isStagedOwn ? IdentityWithStaged(stale, staged!) : ClusterIdentity.Of(stale);
@@ -71,7 +72,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         {
             ClusterId = cluster.Id,
             ClusterUid = cluster.Uid ?? known.Uid,
-            IsMemberListGuessed = Given.IsMemberListGuessed && !ConfirmsMemberList && !(isFromEtcd && agreed.Count > 1),
+            MemberListGuessed = Given.MemberListGuessed && !ConfirmsMemberList && !(isFromEtcd && agreed.Count > 1),
             Members = [.. members.Select(m => Member(m, entries))],
         };
         Dictionary<string, SurveyedHost> hosts = members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!);
@@ -451,7 +452,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             Name = entry.Name,
             Address = address,
             DnsName = url.IsAddress ? null : url.Host,
-            SshTarget = via.SshTarget,
+            Ssh = via.Ssh,
         };
         return member.EffectivePeerPort(Given) == url.Port ? member : member with { PeerPort = url.Port };
     }

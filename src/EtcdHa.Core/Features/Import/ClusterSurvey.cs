@@ -148,7 +148,7 @@ internal sealed class ClusterSurvey(
         List<EtcdHaException> errors = [];
         foreach (MemberUrl url in urls)
         {
-            EtcdMember endpoint = new(host.Via.Name, url.Host) { SshTarget = host.Via.SshTargetOrDefault(), ClientPort = url.Port };
+            EtcdMember endpoint = new(host.Via.Name, url.Host) { Ssh = host.Via.SshTargetOrDefault(), ClientPort = url.Port };
             try
             {
                 RouteOrder order = url.IsLocal ? RouteOrder.SshOnly : RouteOrder.SshFirst;

@@ -47,7 +47,7 @@ internal sealed class DiscoveredHosts(
         return declined;
     }
 
-    private static string NameOf(EtcdMember member) => member.SshTargetOrDefault().HostName;
+    private static string NameOf(EtcdMember member) => member.SshTargetOrDefault().Host;
 
     private Task<bool>[] AnswersFor(string[] names)
     {

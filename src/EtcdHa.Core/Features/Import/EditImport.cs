@@ -128,17 +128,17 @@ internal static class EditImport
         topology = differences.Aggregate(topology, WithSettings);
         var arguments = Merge((t, m) => t.For(m).ExtraArgs, t => t.ExtraArgs, m => m.ExtraArgs, argument => argument.Name);
         var variables = Merge((t, m) => t.For(m).ExtraEnvs, t => t.ExtraEnvs, m => m.ExtraEnvs, variable => variable.Name);
-        var omitted = Merge((t, m) => t.For(m).OmittedArgs, t => t.OmittedArgs, m => m.OmittedArgs, flag => flag);
+        var omitted = Merge((t, m) => t.For(m).OmitArgs, t => t.OmitArgs, m => m.OmitArgs, flag => flag);
         var server = Merge((t, m) => [.. m.ServerCertSans.Union(t.ServerCertSans)], t => t.ServerCertSans, m => m.ServerCertSans, s => s);
         var peer = Merge((t, m) => [.. m.PeerCertSans.Union(t.PeerCertSans)], t => t.PeerCertSans, m => m.PeerCertSans, s => s);
 
         // The patches that are read from a manifest include the effect of the topology's patches, so they replace them.
-        var patches = Merge((t, m) => t.For(m).Patches, t => t.Patches, m => m.Patches, patch => patch.Content, replaces: true);
+        var patches = Merge((t, m) => t.For(m).Patches, t => t.Patches, m => m.Patches, patch => patch.Patch, replaces: true);
         return topology with
         {
             ExtraArgs = arguments.Shared,
             ExtraEnvs = variables.Shared,
-            OmittedArgs = omitted.Shared,
+            OmitArgs = omitted.Shared,
             ServerCertSans = server.Shared,
             PeerCertSans = peer.Shared,
             Patches = patches.Shared,
@@ -148,7 +148,7 @@ internal static class EditImport
                 {
                     ExtraArgs = arguments.Own[member.Name],
                     ExtraEnvs = variables.Own[member.Name],
-                    OmittedArgs = omitted.Own[member.Name],
+                    OmitArgs = omitted.Own[member.Name],
                     ServerCertSans = server.Own[member.Name],
                     PeerCertSans = peer.Own[member.Name],
                     Patches = patches.Own[member.Name],
@@ -201,11 +201,11 @@ internal static class EditImport
             ImageName = Pick(t => t.ImageName),
             ImageTag = Pick(t => t.ImageTag),
             ImageDigest = Pick(t => t.ImageDigest),
-            DataDirectory = Pick(t => t.DataDirectory),
-            CertificatesDirectory = Pick(t => t.CertificatesDirectory),
-            KeyAlgorithm = Pick(t => t.KeyAlgorithm),
-            CertificateValidity = Pick(t => t.CertificateValidity),
-            CaCertificateValidity = Pick(t => t.CaCertificateValidity),
+            DataDir = Pick(t => t.DataDir),
+            CertificatesDir = Pick(t => t.CertificatesDir),
+            EncryptionAlgorithm = Pick(t => t.EncryptionAlgorithm),
+            CertificateValidityPeriod = Pick(t => t.CertificateValidityPeriod),
+            CaCertificateValidityPeriod = Pick(t => t.CaCertificateValidityPeriod),
             HealthCheckTimeout = Pick(t => t.HealthCheckTimeout),
         };
 

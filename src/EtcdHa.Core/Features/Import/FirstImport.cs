@@ -82,7 +82,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         {
             ClusterId = id,
             ClusterUid = uid,
-            IsMemberListGuessed = list.Doubt is not null,
+            MemberListGuessed = list.Doubt is not null,
             ControlPlane = origin.ControlPlaneHost is { } named ? [named] : topology.ControlPlane,
             CaKeyHost = await CaKeyHostAsync(members, ca, cancellationToken),
             BackupSchedule = MostCommon("backup schedule", own, host => host.AppliedSettings.Schedule) is { IsUndisputed: true } schedule
@@ -107,7 +107,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
                 topology with
                 {
                     ControlPlane = topology.ControlPlane ?? Given.ControlPlane,
-                    ControlPlaneCertificatesDirectory = topology.CertificatesDirectory,
+                    ControlPlaneCertificatesDir = topology.CertificatesDir,
                 },
                 members);
         }
@@ -226,7 +226,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     private EtcdClusterMember[] NamedMembers(SurveyedHost start)
     {
         bool hasSameCa = start.Trusts(Context.Staging.Files.ReadText(Context.Staging.CaCertificatePath));
-        EtcdTopology? guess = TopologyStore.FindStaged(Context.StagingPath) is { IsMemberListGuessed: true } staged && hasSameCa
+        EtcdTopology? guess = TopologyStore.FindStaged(Context.StagingPath) is { MemberListGuessed: true } staged && hasSameCa
             ? staged
             : null;
         return

@@ -49,7 +49,7 @@ internal static partial class FirstTopology
             EtcdSshTarget target = own.Via.SshTargetOrDefault();
             return member with
             {
-                SshTarget = target == new EtcdSshTarget(member.Address, null, null) ? null : target,
+                Ssh = target == new EtcdSshTarget(member.Address, null, null) ? null : target,
                 ExtraArgs = InConfiguredOrder(member.ExtraArgs, own.Host?.KubeadmConfig ?? ""),
                 Kubelet = given.Members.FirstOrDefault(m => m.Name == member.Name)?.Kubelet ?? new(),
             };

@@ -40,7 +40,8 @@ internal static class HostSettings
             Dictionary<string, EtcdKeyAlgorithm?> algorithms = hosts
                 .Select(host => (host.Key, Value: host.Value.Certificate(KubeadmCertificates.ServerName)?.KeyAlgorithm))
                 .Where(host => host.Value is not null).ToDictionary();
-            topology = topology with { KeyAlgorithm = claims.Shared("key algorithm", topology.KeyAlgorithm, algorithms)!.Value };
+            topology =
+                topology with { EncryptionAlgorithm = claims.Shared("key algorithm", topology.EncryptionAlgorithm, algorithms)!.Value };
         }
 
         var server = Sans(topology, hosts, claims, KubeadmCertificates.ServerName, topology.ServerCertSans, m => m.ServerCertSans);
@@ -58,14 +59,14 @@ internal static class HostSettings
     {
         if (topology.Members.All(member => member.UnknownSettings is not null))
         {
-            Dictionary<string, string> directories = views.ToDictionary(view => view.Key, view => view.Value.DataDirectory);
-            topology = topology with { DataDirectory = claims.Shared("data directory", topology.DataDirectory, directories) };
+            Dictionary<string, string> directories = views.ToDictionary(view => view.Key, view => view.Value.DataDir);
+            topology = topology with { DataDir = claims.Shared("data directory", topology.DataDir, directories) };
         }
 
         return topology with { Members = [.. topology.Members.Select(m => IsKnown(m) ? m with { UnknownSettings = null } : m)] };
 
         bool IsKnown(EtcdMember member) => views.TryGetValue(member.Name, out EtcdTopology? view)
-            && (view.DataDirectory, view.CertificatesDirectory) == (topology.DataDirectory, topology.CertificatesDirectory);
+            && (view.DataDir, view.CertificatesDir) == (topology.DataDir, topology.CertificatesDir);
     }
 
     // Returns one host's settings as a topology with only its member. The manifest wins over kubeadmcfg.yaml, which is only a copy in a
@@ -96,8 +97,8 @@ internal static class HostSettings
             EtcdVersion = topology.ImageTag,
             ManagedBy = topology.ManagedBy,
             KubeadmApiVersion = topology.KubeadmApiVersion,
-            CertificateValidity = topology.CertificateValidity,
-            CaCertificateValidity = topology.CaCertificateValidity,
+            CertificateValidity = topology.CertificateValidityPeriod,
+            CaCertificateValidity = topology.CaCertificateValidityPeriod,
         };
         EtcdTopology imported = ManifestImport.Read([found], hints).Topology;
         imported = topology.ImageTag is null ? imported : imported with { ImageTag = EtcdImage.TagOf(imported) };
@@ -181,15 +182,15 @@ internal static class HostSettings
     private static EtcdTopology WithViews(EtcdTopology topology, Dictionary<string, EtcdTopology> views, RefreshClaims claims)
     {
         var arguments = Split(topology, Lists("argument", t => t.ExtraArgs), t => t.ExtraArgs, m => m.ExtraArgs, a => a.Name);
-        var patches = Split(topology, Lists("patch", t => t.Patches, runsCode: true), t => t.Patches, m => m.Patches, p => p.Content);
-        var omitted = Split(topology, Lists("omitted flag", t => t.OmittedArgs), t => t.OmittedArgs, m => m.OmittedArgs, flag => flag);
+        var patches = Split(topology, Lists("patch", t => t.Patches, runsCode: true), t => t.Patches, m => m.Patches, p => p.Patch);
+        var omitted = Split(topology, Lists("omitted flag", t => t.OmitArgs), t => t.OmitArgs, m => m.OmitArgs, flag => flag);
         var variables = Split(topology, Lists("variable", t => t.ExtraEnvs), t => t.ExtraEnvs, m => m.ExtraEnvs, e => e.Name);
         return topology with
         {
             Patches = patches.Shared,
-            OmittedArgs = omitted.Shared,
-            CertificateValidity = Shared("certificate validity", t => t.CertificateValidity),
-            CaCertificateValidity = Shared("CA validity", t => t.CaCertificateValidity),
+            OmitArgs = omitted.Shared,
+            CertificateValidityPeriod = Shared("certificate validity", t => t.CertificateValidityPeriod),
+            CaCertificateValidityPeriod = Shared("CA validity", t => t.CaCertificateValidityPeriod),
             HealthCheckTimeout = Shared("health check timeout", t => t.HealthCheckTimeout),
             ExtraArgs = arguments.Shared,
             ExtraEnvs = variables.Shared,
@@ -200,7 +201,7 @@ internal static class HostSettings
                     ExtraArgs = arguments.Own[m.Name],
                     ExtraEnvs = variables.Own[m.Name],
                     Patches = patches.Own[m.Name],
-                    OmittedArgs = omitted.Own[m.Name],
+                    OmitArgs = omitted.Own[m.Name],
                 }),
             ],
         };

@@ -29,7 +29,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
     /// <summary>Returns the topology of the cluster that was built from a staging folder, if it has this host; otherwise null.</summary>
     public static EtcdTopology? BuiltOn(string hostName, string stagingPath)
     {
-        bool IsOnHost(EtcdMember member) => new[] { member.Address, member.DnsName, member.SshTarget?.HostName }.Contains(hostName);
+        bool IsOnHost(EtcdMember member) => new[] { member.Address, member.DnsName, member.Ssh?.Host }.Contains(hostName);
 
         return TopologyStore.FindStaged(stagingPath) is { ClusterId: not null } staged
             && staged.Members.Any(IsOnHost) && StagingContent.HasMemberKeys(stagingPath)
@@ -100,7 +100,8 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
 
     private bool AreLeavesValid(EtcdMember member, DateTimeOffset now) => KubeadmCertificates.LeavesOf(topology, member).All(
         profile => _files.ReadText(folder.CertificatePath(member, profile.Name)) is not { } pem
-            || CertificateChecks.CheckLeaf(pem, CertificateKey.NotInspected, Ca, profile, topology.KeyAlgorithm, now, isInUse: true) is []);
+            || CertificateChecks.CheckLeaf(
+                pem, CertificateKey.NotInspected, Ca, profile, topology.EncryptionAlgorithm, now, isInUse: true) is []);
 
     private void WriteLeaves(EtcdMember member, IReadOnlyDictionary<string, string> leaves)
     {

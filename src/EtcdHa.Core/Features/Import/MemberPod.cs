@@ -31,7 +31,7 @@ internal static class MemberPod
             }
 
             IReadOnlyList<EtcdProcess> processes =
-                await session.QueryAsync(EtcdProcess.Query(topology with { DataDirectory = directory }), cancellationToken);
+                await session.QueryAsync(EtcdProcess.Query(topology with { DataDir = directory }), cancellationToken);
             if (processes.Any(process => process.HoldsData))
             {
                 return etcd with { Manifest = manifest };

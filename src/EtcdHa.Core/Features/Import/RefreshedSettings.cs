@@ -51,7 +51,7 @@ internal sealed class RefreshedSettings(EtcdTopology stale, IReadOnlyDictionary<
 
         bool HasOtherHost(EtcdMember member) => stale.Members.Any(old => old.Address == member.Address && HostOf(old) != HostOf(member));
 
-        static string HostOf(EtcdMember member) => member.SshTargetOrDefault().HostName;
+        static string HostOf(EtcdMember member) => member.SshTargetOrDefault().Host;
 
         string[] Witnesses(string entry, bool isListed)
             => [.. hosts.Where(host => host.Value.ConfiguredCluster?.Split(',').Contains(entry) == isListed).Select(host => host.Key)];
@@ -74,7 +74,7 @@ internal sealed class RefreshedSettings(EtcdTopology stale, IReadOnlyDictionary<
         return refreshed with
         {
             InitialClusterToken = token == NoToken ? null : token,
-            IsTokenGenerated = stale.IsTokenGenerated && token == NoToken && !tokens.ContainsValue(NoToken),
+            InitialClusterTokenGenerated = stale.InitialClusterTokenGenerated && token == NoToken && !tokens.ContainsValue(NoToken),
             BackupSchedule = claims.Shared(
                 "backup schedule", Shown(stale.BackupSchedule),
                 hosts.ToDictionary(host => host.Key, host => Shown(host.Value.AppliedSettings.Schedule)),

@@ -91,7 +91,7 @@ internal sealed class SettingsImport(IReadOnlyList<FoundMember> members, Observe
             { Service: not null } host when HaveServicesOwnDirectories && host.ServiceDataDirectory != EtcdTopology.DefaultDataDirectory
                 => $"its data was in {host.ServiceDataDirectory ?? "an unknown directory"}, which EtcdHa does not inspect",
             { IsEtcdRunning: true, Doubt: null } => _doubts.GetValueOrDefault(member.Name),
-            { } host when host.DataDirectory != known.DataDirectory => _doubts.GetValueOrDefault(member.Name),
+            { } host when host.DataDirectory != known.DataDir => _doubts.GetValueOrDefault(member.Name),
             _ => null,
         };
         return member with

@@ -114,7 +114,7 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
 
     public string DatabasePath => HostDatabase.PathOf(WithDataDirectory);
 
-    public string DataDirectory => WithDataDirectory.DataDirectory;
+    public string DataDirectory => WithDataDirectory.DataDir;
 
     /// <summary>
     /// The members in --initial-cluster. etcd reads the flag only at its first start, so it does not prove a member list.
@@ -127,12 +127,12 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
     private EtcdTopology WithDataDirectory => Unknown with
     {
         // etcd's default is NAME.etcd. Like any relative path, it starts at the working directory (server/etcdmain/etcd.go).
-        DataDirectory = (Settings["data-dir"] ?? $"{EffectiveName}.etcd") switch
+        DataDir = (Settings["data-dir"] ?? $"{EffectiveName}.etcd") switch
         {
             var inside when !PodVolumes.IsOnHost(inside)
-                => ObservedPod.Read(Manifest)?.Volumes.DataVolume?.HostPath ?? Unknown.DataDirectory,
+                => ObservedPod.Read(Manifest)?.Volumes.DataVolume?.HostPath ?? Unknown.DataDir,
             ['/', ..] and var absolute => absolute,
-            var relative => WorkingDirectory is null ? Unknown.DataDirectory : $"{WorkingDirectory}/{relative}",
+            var relative => WorkingDirectory is null ? Unknown.DataDir : $"{WorkingDirectory}/{relative}",
         },
     };
 
@@ -199,7 +199,7 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
     public static async Task<SurveyedHost> DiscoverAsync(
         HostSession session, EtcdMember via, bool mayGuess, CancellationToken cancellationToken)
     {
-        HostQuery<HostFacts> query = HostFacts.Query(Unknown with { Members = [via], IsTokenGenerated = true }, via);
+        HostQuery<HostFacts> query = HostFacts.Query(Unknown with { Members = [via], InitialClusterTokenGenerated = true }, via);
         HostAnswer answer = await session.QueryAsync(
             [query, KubeletFacts.Query, KubeadmFile.Query, ManifestFolder.Query, new(Script)], cancellationToken);
         HostFacts inspected = WithoutWorkloads(answer.Of(query));
@@ -321,7 +321,7 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
             return host;
         }
 
-        HostQuery<RestoreRecord?> restore = RestoreRecord.Query(Unknown with { DataDirectory = directory }, host.Member);
+        HostQuery<RestoreRecord?> restore = RestoreRecord.Query(Unknown with { DataDir = directory }, host.Member);
         return await session.QueryAsync(restore, cancellationToken) is null ? host : host with { Etcd = moved };
     }
 

@@ -34,7 +34,7 @@ internal sealed class FilesComponent : HostComponent
             yield break;
         }
 
-        yield return $"write {MemberSteps.KubeadmConfigPath} and the certificates in {target.Topology.CertificatesDirectory}, if necessary";
+        yield return $"write {MemberSteps.KubeadmConfigPath} and the certificates in {target.Topology.CertificatesDir}, if necessary";
         if (ReplacesCa)
         {
             yield return "replace the host's CA certificate, unless a running etcd member uses that CA";
@@ -92,7 +92,7 @@ internal sealed class FilesComponent : HostComponent
         if (missing.Length > 0)
         {
             throw new EtcdHostException(
-                EtcdError.HostPrivateKeysMissing, target.HostName, target.Topology.CertificatesDirectory, string.Join(", ", missing))
+                EtcdError.HostPrivateKeysMissing, target.HostName, target.Topology.CertificatesDir, string.Join(", ", missing))
             {
                 Subject = facts.Member,
             };

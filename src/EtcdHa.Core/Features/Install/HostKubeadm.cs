@@ -40,7 +40,7 @@ internal static class HostKubeadm
             command -v unshare >/dev/null || exit {{UnshareMissing}}
             # Folders that kubeadm creates or needs are removed afterwards, unless they already existed.
             set --
-            for folder in /etc/kubernetes {{EtcdTopology.DefaultManifestDirectory}} {{PosixShell.Quote(target.Topology.DataDirectory)}}; do
+            for folder in /etc/kubernetes {{EtcdTopology.DefaultManifestDirectory}} {{PosixShell.Quote(target.Topology.DataDir)}}; do
                 [ -d "$folder" ] || set -- "$folder" "$@"
             done
             mkdir -p {{EtcdTopology.DefaultManifestDirectory}}

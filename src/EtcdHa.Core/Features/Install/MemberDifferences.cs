@@ -19,7 +19,7 @@ internal sealed class MemberDifferences(InstallFacts facts, ExpectedFiles expect
 
     public InstallFacts Facts => facts;
 
-    private string Running => $"running as {facts.Member.Name} on {_target.Topology.DataDirectory}";
+    private string Running => $"running as {facts.Member.Name} on {_target.Topology.DataDir}";
 
     public EtcdDifference Row(
         EtcdDifferenceKind kind, string target, string? expected, string? actual, EtcdCheckSeverity severity = EtcdCheckSeverity.Error)

@@ -93,7 +93,7 @@ internal sealed class PlanBuilder(
         };
     }
 
-    private bool IsCertificate(string path) => path.StartsWith(topology.CertificatesDirectory, StringComparison.Ordinal);
+    private bool IsCertificate(string path) => path.StartsWith(topology.CertificatesDir, StringComparison.Ordinal);
 
     private static string Effect(EtcdQuorumDecision? decision)
     {

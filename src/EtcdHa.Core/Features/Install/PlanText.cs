@@ -148,7 +148,7 @@ internal static class PlanText
                let kubelet = host.KubeletVersion is null ? "" : $", kubelet {host.KubeletVersion}"
                select $"host: {host}{kubelet}{(host.IsEtcdRunning ? ", etcd is running" : "")}",
             $"image: {EtcdImage.For(plan.Topology)}",
-            $"data: {plan.Topology.DataDirectory}",
+            $"data: {plan.Topology.DataDir}",
             $"staging folder: {plan.StagingPath}",
             .. plan.Topology.ExtraArgs.Select(a => $"argument: {Redaction.Setting(a)}"),
             .. plan.Topology.Members.SelectMany(m => m.ExtraArgs.Select(a => $"argument of {m}: {Redaction.Setting(a)}")),

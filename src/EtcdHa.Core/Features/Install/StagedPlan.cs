@@ -47,7 +47,7 @@ internal sealed record StagedPlan(
                 .ToDictionary(m => m.Member.Name),
             ca is null ? [] :
             [
-                .. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. folder.Ca.ChainWarnings(topology),
+                .. CertificateChecks.CaWarnings(ca, topology.CertificateValidityPeriod, now), .. folder.Ca.ChainWarnings(topology),
                 .. ExpiryWarnings(folder, members, now),
             ]);
 
@@ -108,7 +108,7 @@ internal sealed record StagedPlan(
     /// </summary>
     public static KeyPool? BeginKeys(EtcdTopology topology, int members, string stagingPath)
         => new StagingFolder(stagingPath).HasCertificates
-            ? null : new(topology.KeyAlgorithm, 1 + members * KubeadmCertificates.LeafNames.Count);
+            ? null : new(topology.EncryptionAlgorithm, 1 + members * KubeadmCertificates.LeafNames.Count);
 
     // A cluster ID that only one of the two topologies has is ignored, because a new cluster's ID is saved outside the plan.
     private static bool IsStaged(EtcdTopology topology, string stagingPath)

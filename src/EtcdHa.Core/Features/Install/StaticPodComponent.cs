@@ -25,7 +25,7 @@ internal sealed class StaticPodComponent : HostComponent
     {
         if (target.Settings.StaleData == EtcdStaleData.MoveAside)
         {
-            yield return $"move aside stale data in {target.Topology.DataDirectory}";
+            yield return $"move aside stale data in {target.Topology.DataDir}";
         }
 
         yield return $"write {MemberSteps.ManifestPath} with {target.Image}, if necessary";

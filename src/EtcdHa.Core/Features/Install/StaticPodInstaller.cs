@@ -109,7 +109,7 @@ internal static class StaticPodInstaller
             desired = target.Settings.DisableBootstrap && InitialClusterState.IsNew(kept) ? desired : kept;
         }
 
-        RefuseOtherUser(target, found, answer.State.Paths[target.Topology.DataDirectory]);
+        RefuseOtherUser(target, found, answer.State.Paths[target.Topology.DataDir]);
         return StaleData.Decide(
             target, StepComparer.Compare(MemberSteps.StaticPod(target.Topology, target.Member, desired, target.Access), answer.State),
             answer);
@@ -137,7 +137,7 @@ internal static class StaticPodInstaller
         bool isInaccessible = data.Ids is { } owner && !access.CanUse(owner, data.Mode);
         if (isInaccessible && EtcdPod.Parse(found) is { } pod && pod.User != access.Etcd)
         {
-            string directory = target.Topology.DataDirectory;
+            string directory = target.Topology.DataDir;
             throw new EtcdHostException(
                 EtcdError.EtcdUserChanged, target.HostName, access.Etcd, directory, data.Owner, PosixShell.Word(directory))
             {

@@ -164,7 +164,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
     // etcd copies the live data to a new file next to the old one, and exits if the disk fills up.
     private async Task RequireFreeSpaceAsync(HostSession session, EtcdMember member, long needed, CancellationToken cancellationToken)
     {
-        string path = context.Topology.DataDirectory;
+        string path = context.Topology.DataDir;
         HostQuery<DiskSpace?> query = DiskSpace.Query(path);
         HostAnswer answer = await session.QueryAsync([query], cancellationToken);
         long free = answer.Of(query)?.FreeBytes ?? throw answer.Unreadable();

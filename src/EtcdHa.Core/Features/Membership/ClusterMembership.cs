@@ -229,7 +229,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         string otherFiles = Uninstalls(isLeaving) ? ", certificates, kubelet configuration" : "";
         return new(phaseId, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
         {
-            Pending = Change.On(Member, $"stop etcd, and move aside its manifest{otherFiles} and the data in {Topology.DataDirectory}"),
+            Pending = Change.On(Member, $"stop etcd, and move aside its manifest{otherFiles} and the data in {Topology.DataDir}"),
             Apply = async token =>
             {
                 if (await ClearHostAsync(isLeaving, token, newAddress) is null && !isLeaving)
@@ -375,7 +375,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         string found = hostEtcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : "none";
         if (found != id)
         {
-            string change = $"{Topology.DataDirectory} does not hold the data of member {id} (member ID in that directory: {found})";
+            string change = $"{Topology.DataDir} does not hold the data of member {id} (member ID in that directory: {found})";
             throw new EtcdHostException(EtcdError.MemberIdentityConflict, session.HostName, Member.Name, change) { Subject = Member };
         }
 

@@ -125,7 +125,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
             Status = status,
             MemberId = id,
             Voters = view.Quorum.Voters,
-            Serving = view.Quorum.Serving,
+            Healthy = view.Quorum.Healthy,
             Duration = Context.Run.Timer.Elapsed,
         });
 

@@ -44,7 +44,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, ChangeMemberRe
                     token => moved.RequireMovableAsync(state.Id, token),
                     token => RenewAsync(state.Before, old, isCheck: true, token),
                 ],
-                Pending = Change.On(member, $"replace {string.Join(", ", Certificates)} in {state.Before.CertificatesDirectory}"),
+                Pending = Change.On(member, $"replace {string.Join(", ", Certificates)} in {state.Before.CertificatesDir}"),
                 Apply = token => RenewAsync(state.Before, old, isCheck: false, token),
             }.When(!state.IsAnnounced),
             new Phase("update-peer-url", "Update the member's peer URL in etcd's member list")

@@ -30,7 +30,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
         RemainingTask? keyWarning = !HasCaKey ? null : new(
             $"The removed member {member} held the CA key, so the topology now has 'caKeyHost: none'. Back up the staging folder's key "
                 + $"file, {Context.Staging.CaKeyPath}. On the removed host, delete the copy of the key in the directories that match "
-                + $"{state.Desired.CertificatesDirectory}*.",
+                + $"{state.Desired.CertificatesDir}*.",
             FollowUps.PlaceCaKey);
         return new(
             $"Remove {member} from {Context.Topology} permanently: {SizeOf(state.Desired)}; API servers must "

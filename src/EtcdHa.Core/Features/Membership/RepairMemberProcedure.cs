@@ -123,7 +123,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
             return null;
         }
 
-        return new($"The old host of {Member} still has a copy of the CA key, in {before.CertificatesDirectory} "
+        return new($"The old host of {Member} still has a copy of the CA key, in {before.CertificatesDir} "
             + "or in a renamed directory beside it. "
             + $"Unless {state.Joining.Member.Address} is the same machine, delete the key before the host is reused.");
     }

@@ -250,7 +250,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             ExtraArgs = Topologies.Combined.ExtraArgs,
             Patches = Topologies.Combined.Patches,
             ControlPlane = state.ControlPlane.Count == 0 ? copy.ControlPlane : state.ControlPlane,
-            ControlPlaneCertificatesDirectory = ControlPlane.CertificatesDirectory ?? copy.ControlPlaneCertificatesDirectory,
+            ControlPlaneCertificatesDir = ControlPlane.CertificatesDirectory ?? copy.ControlPlaneCertificatesDir,
         };
     }
 }

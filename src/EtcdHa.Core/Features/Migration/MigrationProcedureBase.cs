@@ -58,7 +58,7 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
         state = await CheckAsync(state, cancellationToken);
         IEnumerable<EtcdSshTarget?> skipped =
             Topologies.Old.Where(m => IsKnownClient(m.Address)).Select(m => Context.Topology.FindControlPlaneHost(m.SshTargetOrDefault()));
-        await ControlPlane.ObserveAsync(controlPlane.Where(t => !IsKnownClient(t.HostName) && !skipped.Contains(t)), cancellationToken);
+        await ControlPlane.ObserveAsync(controlPlane.Where(t => !IsKnownClient(t.Host) && !skipped.Contains(t)), cancellationToken);
         return state;
     }
 

@@ -25,8 +25,8 @@ internal sealed record OldMember(ClusterContext Context, EtcdMember Member, Host
     public bool IsStopped => Unit is null ? Etcd is { Manifest: null, Stopped: not null } : !Etcd.IsRunning;
 
     /// <summary>What <see cref="ClearAsync"/> does, for the plan.</summary>
-    public string ClearAction => Unit is null ? $"move aside the etcd manifest and the data in {Topology.DataDirectory}"
-        : $"disable {Unit}, and move aside the data in {Topology.DataDirectory}";
+    public string ClearAction => Unit is null ? $"move aside the etcd manifest and the data in {Topology.DataDir}"
+        : $"disable {Unit}, and move aside the data in {Topology.DataDir}";
 
     private EtcdTopology Topology => Context.Topology;
 
@@ -88,7 +88,7 @@ internal sealed record OldMember(ClusterContext Context, EtcdMember Member, Host
         {
             // Another unit or a configuration management tool can start a disabled unit. Without its data, etcd would then bootstrap an
             // empty cluster. The condition prevents that.
-            string condition = $"ConditionPathExists={UnixPath.Join(Topology.DataDirectory, "member")}";
+            string condition = $"ConditionPathExists={UnixPath.Join(Topology.DataDir, "member")}";
             await RunAsync("disable etcd", $"""
                 unit={PosixShell.Quote(Unit)}
                 mkdir -p "/etc/systemd/system/$unit.d"

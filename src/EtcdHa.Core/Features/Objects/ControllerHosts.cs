@@ -27,12 +27,12 @@ internal sealed record ControllerHosts(IReadOnlyList<ControlPlaneHost> Usable, I
         InspectedHosts found = await controlPlane.InspectAsync(
             context.Topology.ControlPlaneHosts(), [Group.Query, ObjectRestoreRecord.FullQuery], cancellationToken);
         List<ControlPlaneHost> usable = [];
-        List<SuspectHost> unusable = [.. found.Failures.Select(one => new SuspectHost([one.Target.HostName], one.Error.Message))];
+        List<SuspectHost> unusable = [.. found.Failures.Select(one => new SuspectHost([one.Target.Host], one.Error.Message))];
         foreach (ControlPlaneHost host in found.Hosts)
         {
             if (await FindObstacleAsync(context, host, cancellationToken) is { } obstacle)
             {
-                unusable.Add(new([host.Target.HostName], obstacle));
+                unusable.Add(new([host.Target.Host], obstacle));
             }
             else
             {

@@ -19,7 +19,7 @@ internal sealed record PreflightHost(
     public static async Task<PreflightHost> OpenAsync(
         EtcdMember member, ExpectedFiles expected, Func<EtcdMember, string> nameOf, Func<EtcdMember, Task<HostSession>> open)
     {
-        string name = member.SshTarget?.ToString() ?? member.Address;
+        string name = member.Ssh?.ToString() ?? member.Address;
         try
         {
             name = nameOf(member);

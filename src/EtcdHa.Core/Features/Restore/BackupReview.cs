@@ -28,14 +28,14 @@ internal static class BackupReview
     public static string Hosts(EtcdTopology saved)
     {
         IEnumerable<string> members =
-            saved.Members.Select(m => $"  {m} at {m.Address}: {Login(m.SshTarget ?? new(m.Address, port: null, userName: null))}");
+            saved.Members.Select(m => $"  {m} at {m.Address}: {Login(m.Ssh ?? new(m.Address, port: null, userName: null))}");
         return string.Join('\n', members.Concat(saved.ControlPlaneHosts().Select(host => $"  control plane: {Login(host)}")));
 
         // The host comes first, because a user name can look like user@host.
         string Login(EtcdSshTarget own)
         {
-            EtcdSshTarget host = new(own.HostName, own.Port ?? saved.Ssh.Port, userName: null);
-            return (own.UserName ?? saved.Ssh.UserName) is { } user ? $"SSH to {host} as {user}" : $"SSH to {host}";
+            EtcdSshTarget host = new(own.Host, own.Port ?? saved.Ssh.Port, userName: null);
+            return (own.User ?? saved.Ssh.User) is { } user ? $"SSH to {host} as {user}" : $"SSH to {host}";
         }
     }
 
@@ -96,7 +96,7 @@ internal static class BackupReview
     {
         // A patch can copy a value by its position, or spell a reference with escapes.
         IEnumerable<EtcdPatch> patches = saved.Patches.Concat(saved.Members.SelectMany(m => m.Patches));
-        if (patches.Any(patch => patch.Type == EtcdPatchType.Json || patch.Content.AsSpan().ContainsAny('$', '\\')))
+        if (patches.Any(patch => patch.Type == EtcdPatchType.Json || patch.Patch.AsSpan().ContainsAny('$', '\\')))
         {
             return [];
         }

@@ -363,7 +363,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             NewestKnownRevision = Math.Max(revisions.NewestKnown, position?.Revision ?? 0),
             Revision = _verifiedRevision,
             Voters = _verified.Voters,
-            Serving = _verified.Serving,
+            Healthy = _verified.Healthy,
             Duration = context.Run.Timer.Elapsed,
             UndoSnapshotPath = _undoSnapshot,
         });

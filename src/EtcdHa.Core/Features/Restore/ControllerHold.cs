@@ -77,7 +77,7 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
 
         foreach ((EtcdSshTarget target, EtcdHaException error) in found.Failures)
         {
-            AddUnreached(target.HostName, error.Message);
+            AddUnreached(target.Host, error.Message);
         }
 
         foreach (string address in topology.HasNoControlPlane() ? [] : objects.ControlPlane.Except(_addresses).ToArray())

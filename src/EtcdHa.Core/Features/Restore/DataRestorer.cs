@@ -21,7 +21,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
 
     private EtcdTopology Topology => target.Topology;
 
-    private string Begin => $"folder={PosixShell.Quote(RestoreRecord.Folder(Topology))} data={PosixShell.Quote(Topology.DataDirectory)}\n";
+    private string Begin => $"folder={PosixShell.Quote(RestoreRecord.Folder(Topology))} data={PosixShell.Quote(Topology.DataDir)}\n";
 
     /// <summary>
     /// Creates the working folder, with a record that identifies this restore. The files of another restore are deleted, and a folder that
@@ -156,7 +156,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         if (output.ExitCode == MoveAsideScript.InUse)
         {
             throw new EtcdHostException(
-                EtcdError.DataDirectoryInUse, session.HostName, Topology.DataDirectory, MoveAsideScript.DataUser(output))
+                EtcdError.DataDirectoryInUse, session.HostName, Topology.DataDir, MoveAsideScript.DataUser(output))
             {
                 Subject = target.Member,
             };

@@ -112,12 +112,12 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     private async Task<IEnumerable<OldPeer>> HintsAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         EtcdTopology topology = context.Topology;
-        bool hasList = !topology.IsMemberListGuessed && facts.Hosts.Any(host => host.StoredMembers?.Current.Count > 1);
+        bool hasList = !topology.MemberListGuessed && facts.Hosts.Any(host => host.StoredMembers?.Current.Count > 1);
         IEnumerable<OldPeer>[] found = await Task.WhenAll(facts.OwnHosts.Where(host => !hasList && host.IsInstalled).Select(async host =>
         {
             MemberUrl own = MemberUrl.Parse(host.Member.PeerUrl(topology))!;
             PeerHints? hints = await context.Hosts.QueryIfReachableAsync(
-                host.Member, PeerHints.Query(topology.DataDirectory, own.Port, readsData: true), cancellationToken);
+                host.Member, PeerHints.Query(topology.DataDir, own.Port, readsData: true), cancellationToken);
             return (hints?.Peers ?? []).Where(address => !topology.HasMemberAt(address))
                 .Select(address => new OldPeer(own with { Host = address }, $"the host of {host.Member}") { MayBeSilent = true });
         }));

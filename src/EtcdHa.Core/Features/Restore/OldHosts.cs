@@ -93,7 +93,7 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
         }
 
         string address = CommandText.Argument(running[0].Address);
-        CommandLine import = topology.IsMemberListGuessed
+        CommandLine import = topology.MemberListGuessed
             ? CommandText.Import(topology, stagingPath, address)
             : new($"Import-EtcdCluster {address} -StagingPath ./survivors | Get-EtcdCluster");
         return running[0].Quorum is null

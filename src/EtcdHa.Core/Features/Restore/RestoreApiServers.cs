@@ -43,7 +43,7 @@ internal sealed class RestoreApiServers(ClusterContext context, RestoreScope sco
 
     public IReadOnlyList<EtcdPhaseChange> Changes =>
     [
-        .. On(s => s.NeedsFiles, $"replace the etcd CA and client certificate in {Topology.ControlPlaneCertificatesDirectory}"),
+        .. On(s => s.NeedsFiles, $"replace the etcd CA and client certificate in {Topology.ControlPlaneCertificatesDir}"),
         .. On(s => s.NeedsEndpoints, $"set --etcd-servers to {string.Join(',', Present.ClientUrls())}, also in {KubeadmConfigMap.Name}"),
         .. On(_ => true, "restart the API server and the kubelet"),
         .. On(s => s is { HasAdminConfig: true, NeedsEndpoints: false }, $"update {KubeadmConfigMap.Name}, if it has outdated endpoints"),
@@ -350,7 +350,7 @@ internal sealed class RestoreApiServers(ClusterContext context, RestoreScope sco
     {
         const string CaName = KubeadmCertificates.CaName;
         IReadOnlyDictionary<string, PlacedCertificate> found = await session.QueryAsync(
-            PlacedCertificate.Query(Topology.ControlPlaneCertificatesDirectory, [CaName]), cancellationToken);
+            PlacedCertificate.Query(Topology.ControlPlaneCertificatesDir, [CaName]), cancellationToken);
         return Ca is null || (found.TryGetValue(CaName, out PlacedCertificate? ca) && !ca.Overlaps(new(Ca, default)));
     }
 

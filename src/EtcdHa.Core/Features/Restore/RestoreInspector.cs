@@ -194,9 +194,9 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     // The cluster ID marks the cluster as existing. Without it, a member that later loses its data could bootstrap a separate cluster.
     private static EtcdTopology Bootstrapped(EtcdTopology topology, string token, string? uid)
     {
-        EtcdTopology restored = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
+        EtcdTopology restored = topology with { InitialClusterToken = token, InitialClusterTokenGenerated = false, ClusterId = null };
         string id = EtcdIds.Hex(EtcdIds.ClusterId(restored));
-        return restored with { ClusterId = id, ClusterUid = uid ?? ClusterUid.Derive(id, caSha256: null), IsMemberListGuessed = false };
+        return restored with { ClusterId = id, ClusterUid = uid ?? ClusterUid.Derive(id, caSha256: null), MemberListGuessed = false };
     }
 
     // A record waives checks and supplies the token for all hosts, so one host's is not enough. A restore records itself on all its hosts

@@ -98,7 +98,7 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
     private bool StopsParent(RestoreState state, Timeline parent)
     {
         // A guessed member list may lack most of the parent's members.
-        int inSource = context.Topology.IsMemberListGuessed ? state.Source.Content?.Members.Count ?? 0 : 0;
+        int inSource = context.Topology.MemberListGuessed ? state.Source.Content?.Members.Count ?? 0 : 0;
         int members = Math.Max((request.Original ?? context.Topology).Members.Count, inSource);
         return QuorumRule.IsMajority(state.Hosts.Values.Count(HasRunParent) + state.OldHosts.Empty.Count, members);
 

@@ -127,7 +127,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending =
                 [
                     .. stopsSurvivor || state.IsLive ? [] : stops,
-                    .. Change.On(pending, $"rename {UnixPath.Join(desired.DataDirectory, "member")}, and put the new data in its place"),
+                    .. Change.On(pending, $"rename {UnixPath.Join(desired.DataDir, "member")}, and put the new data in its place"),
                 ],
                 Apply = token => Restore.SwapDataAsync(state, token),
                 IsPointOfNoReturn = true,

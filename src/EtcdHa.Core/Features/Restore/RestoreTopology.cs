@@ -37,7 +37,7 @@ internal static class RestoreTopology
                 CaKeyHost = EtcdTopology.NoCaKeyHost,
                 ExtraArgs = [.. moved.ExtraArgs.Where(argument => !old.Includes(argument))],
                 Patches = [.. moved.Patches.Where(patch => !old.Includes(patch))],
-                Members = [.. moved.Members.Select(m => new EtcdMember(m.Name, m.Address) { SshTarget = m.SshTarget })],
+                Members = [.. moved.Members.Select(m => new EtcdMember(m.Name, m.Address) { Ssh = m.Ssh })],
             };
         }
 
@@ -55,9 +55,9 @@ internal static class RestoreTopology
             Name = name,
             ClusterId = null,
             ClusterUid = null,
-            IsMemberListGuessed = false,
+            MemberListGuessed = false,
             InitialClusterToken = InitialClusterToken.New(RandomNumberGenerator.GetBytes),
-            IsTokenGenerated = false,
+            InitialClusterTokenGenerated = false,
             ControlPlane = [],
             BackupSchedule = null,
             CaKeyHost = EtcdTopology.NoCaKeyHost,
@@ -107,8 +107,8 @@ internal static class RestoreTopology
 
     public static IEnumerable<string> HostsOf(EtcdTopology topology) =>
     [
-        .. topology.Members.SelectMany(m => (string?[])[m.Address, m.SshTarget?.HostName]).OfType<string>(),
-        .. topology.ControlPlaneHosts().Select(host => host.HostName),
+        .. topology.Members.SelectMany(m => (string?[])[m.Address, m.Ssh?.Host]).OfType<string>(),
+        .. topology.ControlPlaneHosts().Select(host => host.Host),
     ];
 
     private static void RequireMembers(EtcdTopology topology, IReadOnlyList<EtcdNameValue> addresses)

@@ -155,7 +155,7 @@ internal sealed class ApiServerProbe(
 
     private async Task<ApiServerAnswers> WithEvidenceAsync(ApiServerAnswers answers, CancellationToken cancellationToken)
     {
-        HostQuery<KubeadmNode> files = KubeadmNode.Query(Topology.ControlPlaneCertificatesDirectory);
+        HostQuery<KubeadmNode> files = KubeadmNode.Query(Topology.ControlPlaneCertificatesDir);
         KubeadmNode node = (await _session.QueryAsync([files], cancellationToken, mayFail: true)).Of(files);
         answers = answers with { Expired = [.. node.Certificates.Keys.Where(name => node.HasExpired(name, facts.Now))] };
         if (answers.Works != false)

@@ -38,7 +38,7 @@ internal sealed class ControlPlaneReader(ClusterContext context, FactLimits limi
             {
                 IsListed = isListed,
                 Member = member,
-                Addresses = [member?.Address ?? target.HostName],
+                Addresses = [member?.Address ?? target.Host],
             };
             return await InspectAsync(host, target, reading, cancellationToken);
         }

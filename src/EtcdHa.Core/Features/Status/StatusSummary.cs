@@ -21,7 +21,7 @@ internal static class StatusSummary
     {
         int voters = facts?.VoterCount ?? quorum.Voters;
         bool hasUnknown = quorum.HasQuorum is null || voters > quorum.Voters;
-        return $"{quorum.Serving} of {Plural.Of(voters, "voter")} {(hasUnknown ? "known to be healthy" : "healthy")}, "
+        return $"{quorum.Healthy} of {Plural.Of(voters, "voter")} {(hasUnknown ? "known to be healthy" : "healthy")}, "
             + $"{(voters / 2) + 1} needed for quorum";
     }
 

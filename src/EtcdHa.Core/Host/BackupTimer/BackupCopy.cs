@@ -77,10 +77,10 @@ internal static partial class BackupCopy
     {
         ClusterId = null,
         InitialClusterToken = null,
-        IsTokenGenerated = topology.IsTokenGenerated || topology.InitialClusterToken is not null,
+        InitialClusterTokenGenerated = topology.InitialClusterTokenGenerated || topology.InitialClusterToken is not null,
         Ssh = WithoutFiles(topology.Ssh),
         ControlPlane = topology.ControlPlane?.Select(WithoutFiles).ToArray(),
-        Members = [.. topology.Members.Select(m => m.SshTarget is EtcdSshTarget ssh ? m with { SshTarget = WithoutFiles(ssh) } : m)],
+        Members = [.. topology.Members.Select(m => m.Ssh is EtcdSshTarget ssh ? m with { Ssh = WithoutFiles(ssh) } : m)],
     };
 
     private static T WithoutFiles<T>(T ssh)

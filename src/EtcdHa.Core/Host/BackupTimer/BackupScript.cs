@@ -61,7 +61,7 @@ internal static class BackupScript
         umask 077
         {{PosixShell.Sync}}
         endpoint={{PosixShell.Quote(member.ListenClientUrl(topology))}}
-        data={{PosixShell.Quote(topology.DataDirectory)}}
+        data={{PosixShell.Quote(topology.DataDir)}}
         keep={{schedule.KeepLast}}
         keep_daily={{schedule.KeepDaily}} keep_weekly={{schedule.KeepWeekly}} keep_breaks={{KeptBreaks}}
         interval={{(int)schedule.Interval.TotalSeconds}} leader_time={{(int)LeaderTime(schedule).TotalSeconds}}

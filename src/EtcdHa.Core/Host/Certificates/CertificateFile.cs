@@ -35,7 +35,7 @@ internal sealed record CertificateFile(string Name, string Path, string? KeyPath
     /// <summary>Uses the topology's paths if the flags are unknown.</summary>
     public static IReadOnlyList<CertificateFile> OfMember(EtcdTopology topology, EtcdMember member, EtcdCommandLine? flags = null)
         => OfMember(
-            topology.CertificatesDirectory,
+            topology.CertificatesDir,
             flags ?? EtcdCommandLine.Read(topology.For(member).ExtraArgs.Select(argument => $"--{argument}"), [], []));
 
     /// <param name="manifest">Null for kubeadm's default paths.</param>

@@ -87,7 +87,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
             session,
             [ApiServerFacts.Query, .. queries],
             reply => CertificateFile.OfApiServer(
-                place.Topology.ControlPlaneCertificatesDirectory, reply?.Of(ApiServerFacts.Query).Manifest),
+                place.Topology.ControlPlaneCertificatesDir, reply?.Of(ApiServerFacts.Query).Manifest),
             _ => null,
             cancellationToken);
 

@@ -96,7 +96,7 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
         // notBefore does not say when the staged certificate was issued, because kubeadm before 1.31 copies it from the CA. Use the earlier
         // of two estimates: the file's time is too late if the folder was copied, and notAfter minus the validity is too late if the
         // validity was shortened since.
-        DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - topology.CertificateValidity }.Min();
+        DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - topology.CertificateValidityPeriod }.Min();
         return own.NotBefore >= other.NotBefore && WrittenAt > issued;
 
         static bool IsRejected(PlacedCertificate file) => GoCertificateRules.Problems(file.Documents, isCaFile: false).Count > 0;

@@ -40,7 +40,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
 
     /// <param name="member">Its extra arguments may move the write-ahead log directory.</param>
     public static HostQuery<DataDirectoryState> Query(EtcdTopology topology, EtcdMember member) => new(
-        Function + "data_directory " + PosixShell.Join(topology.DataDirectory, MemberSteps.WalDirectory(topology, member)),
+        Function + "data_directory " + PosixShell.Join(topology.DataDir, MemberSteps.WalDirectory(topology, member)),
         answer => Read(answer, topology));
 
     /// <summary>
@@ -49,7 +49,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
     /// </summary>
     public static HostQuery<long?> ReceivedQuery(EtcdTopology topology)
     {
-        string folder = PosixShell.Quote(UnixPath.Join(topology.DataDirectory, "member/snap"));
+        string folder = PosixShell.Quote(UnixPath.Join(topology.DataDir, "member/snap"));
         return new(
             $"for file in {folder}/db {folder}/tmp*; do if [ -f \"$file\" ]; then stat -c 'received|%s' -- \"$file\"; fi; done",
             answer => answer.Values("received").Max(size => (long?)long.Parse(size, NumberStyles.None, CultureInfo.InvariantCulture)));
@@ -64,7 +64,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
         }
 
         return new DataDirectoryState(
-            topology.DataDirectory,
+            topology.DataDir,
             kind != "absent",
             kind == "member",
             answer.Values("wal").Select(ReadMetadata).LastOrDefault(m => m is not null),

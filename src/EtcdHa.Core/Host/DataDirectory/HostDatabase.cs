@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// <summary>Reads an etcd database in place on a host, whether or not etcd is running. That takes one round trip, as a rule.</summary>
 internal static class HostDatabase
 {
-    public static string PathOf(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "member/snap/db");
+    public static string PathOf(EtcdTopology topology) => UnixPath.Join(topology.DataDir, "member/snap/db");
 
     /// <summary>Returns a query for whether the database has <see cref="ClusterUid.Key"/>. Null means that it is unreadable.</summary>
     public static HostQuery<bool?> HasUidKeyQuery(EtcdTopology topology) => new(

@@ -47,8 +47,8 @@ internal sealed record OtherDatabase(string Path)
         // Only the neighbors with a related name are entered, because another one may be a network mount that hangs. That is not possible
         // if other users can create neighbors.
         string script = FileSearch.Function + $$"""
-            data={{PosixShell.Quote(topology.DataDirectory)}} own={{PosixShell.Quote(HostDatabase.PathOf(topology))}}
-            parent={{PosixShell.Quote(UnixPath.Parent(topology.DataDirectory).TrimEnd('/'))}}
+            data={{PosixShell.Quote(topology.DataDir)}} own={{PosixShell.Quote(HostDatabase.PathOf(topology))}}
+            parent={{PosixShell.Quote(UnixPath.Parent(topology.DataDir).TrimEnd('/'))}}
             report() {
                 case $1 in {{PosixShell.Quote(RestoreRecord.Folder(topology))}}/*) return 0 ;; esac
                 # shellcheck disable=SC3013

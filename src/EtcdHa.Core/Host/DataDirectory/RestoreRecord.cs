@@ -50,7 +50,7 @@ internal sealed record RestoreRecord(string Token, string Source, RestoreRevisio
     /// <summary>
     /// The folder in which a restore builds the new data. It is inside the data directory, so that a rename can move the data into place.
     /// </summary>
-    public static string Folder(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "restore");
+    public static string Folder(EtcdTopology topology) => UnixPath.Join(topology.DataDir, "restore");
 
     /// <summary>The member's old data, which the restore renamed, is not deleted.</summary>
     public static async Task RemoveFolderAsync(HostSession session, EtcdTopology topology, CancellationToken cancellationToken)

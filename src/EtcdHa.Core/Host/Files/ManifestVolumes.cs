@@ -18,7 +18,7 @@ internal sealed record ManifestVolumes(IReadOnlyList<string> Same, IReadOnlyList
     public static ManifestVolumes None { get; } = Read(new RemoteAnswer("", ""));
 
     public static HostQuery<ManifestVolumes> Query(EtcdTopology topology) => new(
-        $"{Function}volumes {PosixShell.Join(topology.DataDirectory, MemberSteps.ManifestPath, MemberSteps.StoppedManifestPath)}", Read);
+        $"{Function}volumes {PosixShell.Join(topology.DataDir, MemberSteps.ManifestPath, MemberSteps.StoppedManifestPath)}", Read);
 
     private static ManifestVolumes Read(RemoteAnswer answer) => new(
         [.. answer.Values("volume-same").Select(PodVolumes.Normalize)],

@@ -35,7 +35,7 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
         var checker = new MemberFilesChecker(target, expected, now, isInUse: !isStrict && target.Topology.ClusterId is not null);
 
         // Operators who follow the kubeadm guide may have left private keys in ~/pki. Symbolic links are not followed there.
-        string script = ListFunction + $"list -L {PosixShell.Quote(target.Topology.CertificatesDirectory)}\nlist -P \"$home/pki\"\n";
+        string script = ListFunction + $"list -L {PosixShell.Quote(target.Topology.CertificatesDir)}\nlist -P \"$home/pki\"\n";
         return new(script, answer => [.. checker.Check(answer)])
         {
             Steps = [.. checker.Steps().Select(named => named.Step)],
@@ -188,7 +188,7 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
             : CertificateChecks.CheckLeaf(
                 certificate, CertificateKey.NotInspected, CertificateOf(CaCertificate, answer) ?? "",
                 KubeadmCertificates.LeafOf(target.Topology, target.Member, name[..^".crt".Length]),
-                expected.Keys.ContainsKey(Path.ChangeExtension(name, ".key")) ? target.Topology.KeyAlgorithm : null, now, isInUse);
+                expected.Keys.ContainsKey(Path.ChangeExtension(name, ".key")) ? target.Topology.EncryptionAlgorithm : null, now, isInUse);
         IEnumerable<FileFinding> findings = texts.Select(text => new FileFinding(FileFindingKind.Certificate, Rule, text));
         FileFindingKind kind = expected.RotationCaSha256.Contains(found.Sha256) ? FileFindingKind.Certificate : FileFindingKind.Ca;
         return name == CaCertificate && expected.CaSha256 is { } sha256 && found.Sha256 != sha256

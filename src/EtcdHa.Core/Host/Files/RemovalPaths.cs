@@ -20,8 +20,8 @@ internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, Kub
     /// <summary>A running kubelet that has this argument uses this member's KubeletConfiguration file.</summary>
     public string KubeletArgument => "--config=" + options.ConfigPath;
 
-    public string Certificates => topology.CertificatesDirectory;
-    public string Data => topology.DataDirectory;
+    public string Certificates => topology.CertificatesDir;
+    public string Data => topology.DataDir;
     public string Log => MemberSteps.WalDirectory(topology, member);
 
     public IReadOnlyList<string> All =>

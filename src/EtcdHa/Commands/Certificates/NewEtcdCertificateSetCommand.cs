@@ -60,7 +60,7 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
             }
 
             string[] warnings =
-                [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. staging.Ca.ChainWarnings(topology)];
+                [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidityPeriod, now), .. staging.Ca.ChainWarnings(topology)];
             foreach (string warning in warnings)
             {
                 pipeline.WriteWarning(warning);

@@ -69,7 +69,7 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     /// The SSH target of the host, as [user@]host[:port] or an object from New-EtcdSshTarget. The default is the member's address with the
     /// SSH settings of the topology.
     /// </summary>
-    [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "the address")]
+    [Parameter(ValueFromPipelineByPropertyName = true), Alias("Ssh"), CsvCell, PSDefaultValue(Help = "the address")]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget? SshTarget { get; set; }
 
@@ -132,7 +132,7 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
         var member = new EtcdMember(Name, Address)
         {
             DnsName = DnsName,
-            SshTarget = SshTarget,
+            Ssh = SshTarget,
             ClientPort = ClientPort,
             PeerPort = PeerPort,
             MetricsPort = MetricsPort,
@@ -167,7 +167,7 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
         }
 
         EtcdSshTarget target = member.SshTargetOrDefault();
-        return member with { SshTarget = target with { UserName = SshUser ?? target.UserName, Port = SshPort ?? target.Port } };
+        return member with { Ssh = target with { User = SshUser ?? target.User, Port = SshPort ?? target.Port } };
     }
 
     // PowerShell silently uses the default if a piped property, such as a CSV column, cannot be converted to its parameter's type.

@@ -367,14 +367,14 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
             KubeadmApiVersion = KubeadmApiVersion,
             ImageRepository = ImageRepository,
             ImageTag = ImageTag,
-            DataDirectory = DataDir,
-            CertificatesDirectory = CertificatesDir,
+            DataDir = DataDir,
+            CertificatesDir = CertificatesDir,
             ClientPort = ClientPort,
             PeerPort = PeerPort,
             MetricsPort = MetricsPort,
-            KeyAlgorithm = EncryptionAlgorithm,
-            CertificateValidity = CertificateValidityPeriod,
-            CaCertificateValidity = CaCertificateValidityPeriod,
+            EncryptionAlgorithm = EncryptionAlgorithm,
+            CertificateValidityPeriod = CertificateValidityPeriod,
+            CaCertificateValidityPeriod = CaCertificateValidityPeriod,
             CaKeyHost = ExcludeCaKey ? EtcdTopology.NoCaKeyHost : CaKeyHost,
             ThroughSsh = ThroughSsh,
             Kubelet = new EtcdKubeletOptions
@@ -395,11 +395,11 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
             PeerCertSans = PeerCertSans,
             InitialClusterToken = isGenerated ? Core.Configuration.Topology.InitialClusterToken.New(RandomNumberGenerator.GetBytes)
                 : InitialClusterToken,
-            IsTokenGenerated = isGenerated,
+            InitialClusterTokenGenerated = isGenerated,
             ControlPlane = ControlPlane,
             Ssh = Ssh with
             {
-                UserName = SshUser ?? Ssh.UserName,
+                User = SshUser ?? Ssh.User,
                 Port = SshPort ?? Ssh.Port,
                 IdentityFile = SshParameters.Files(this, IdentityFile) ?? Ssh.IdentityFile,
                 KnownHostsFile = SshParameters.Files(this, KnownHostsFile) ?? Ssh.KnownHostsFile,

@@ -100,7 +100,7 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
     // Every cluster in the pipeline would use the hosts that the parameters specify.
     private protected override bool IsSequential => SshTarget is not null;
 
-    private protected override IEnumerable<string?> NamedHosts => SshTarget?.Select(host => host.HostName) ?? [];
+    private protected override IEnumerable<string?> NamedHosts => SshTarget?.Select(host => host.Host) ?? [];
 
     private protected override string Activity => "Copying client files";
 
@@ -125,5 +125,5 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new ClientFilesProcedure(context, members[0], SshTarget, DirectoryOf(context.Topology)) { ReplacesCa = ReplaceCa };
 
-    private string DirectoryOf(EtcdTopology topology) => _directory ?? topology.ControlPlaneCertificatesDirectory;
+    private string DirectoryOf(EtcdTopology topology) => _directory ?? topology.ControlPlaneCertificatesDir;
 }

@@ -240,7 +240,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
                 TopologyRules.Validate(given);
                 given = TopologyStore.WithFile(given, staging);
             }
-            else if (SshTarget is { } host && KubernetesVersion is null && ImportedStaging.BuiltOn(host.HostName, staging) is { } built)
+            else if (SshTarget is { } host && KubernetesVersion is null && ImportedStaging.BuiltOn(host.Host, staging) is { } built)
             {
                 // A first import would trust the host, whereas a refresh checks what it says against the folder's CA and identity.
                 this.Warn($"The cluster {built} was built from {staging}, so that folder is refreshed, with its own SSH settings.");
@@ -425,9 +425,9 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         KubernetesVersion = "",
         Members =
         [
-            new(target.HostName, target.HostName)
+            new(target.Host, target.Host)
             {
-                SshTarget = new EtcdSshTarget(target.HostName, null, null)
+                Ssh = new EtcdSshTarget(target.Host, null, null)
                 {
                     ConfigFile = target.ConfigFile,
                     HostKeyFingerprint = target.HostKeyFingerprint,
@@ -439,7 +439,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         ],
         Ssh = new EtcdSshSettings(target) with
         {
-            UserName = target.UserName ?? userName,
+            User = target.User ?? userName,
             HostKeyPolicy = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? null : target.HostKeyPolicy,
         },
     };

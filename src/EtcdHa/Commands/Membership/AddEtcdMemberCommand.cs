@@ -81,7 +81,7 @@ public sealed class AddEtcdMemberCommand : ProcedureCommand
     /// <summary>Hides -ClusterThrottleLimit, because every cluster would use the host in -NewMember.</summary>
     public override int ClusterThrottleLimit { get; set; } = 1;
 
-    private protected override IEnumerable<string?> NamedHosts => [NewMember.SshTargetOrDefault().HostName];
+    private protected override IEnumerable<string?> NamedHosts => [NewMember.SshTargetOrDefault().Host];
 
     private protected override string Activity => "Adding a member";
 

@@ -95,7 +95,7 @@ public sealed class RepairEtcdMemberCommand : ProcedureCommand
     // Every cluster in the pipeline would use the host that the parameters specify.
     private protected override bool IsSequential => Address is not null || SshTarget is not null;
 
-    private protected override IEnumerable<string?> NamedHosts => [Address, SshTarget?.HostName];
+    private protected override IEnumerable<string?> NamedHosts => [Address, SshTarget?.Host];
 
     private protected override string Activity => "Repairing a member";
 
@@ -114,6 +114,6 @@ public sealed class RepairEtcdMemberCommand : ProcedureCommand
     private RepairMemberRequest RequestFor(EtcdMember member)
     {
         EtcdMember repaired = Address is null ? member : member.OnHost(Address);
-        return new(member, repaired with { SshTarget = SshTarget ?? repaired.SshTarget }) { MayFinishUpgrade = FinishUpgrade };
+        return new(member, repaired with { Ssh = SshTarget ?? repaired.Ssh }) { MayFinishUpgrade = FinishUpgrade };
     }
 }

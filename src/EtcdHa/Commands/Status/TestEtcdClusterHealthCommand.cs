@@ -310,14 +310,14 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
 
     // -From can be a member's name.
     private EtcdSshTarget? FromOf(EtcdTopology topology)
-        => topology.Members.FirstOrDefault(m => m.Name == From?.HostName) is { } member
-            ? member.SshTargetOrDefault(From!.Port, From.UserName)
+        => topology.Members.FirstOrDefault(m => m.Name == From?.Host) is { } member
+            ? member.SshTargetOrDefault(From!.Port, From.User)
             : From;
 
     // Warns of unexpected cluster IDs. A generated token is stored in the staging folder, so without that folder the expected ID is
     // unknown.
     private EtcdEndpointHealth[] Explained(EtcdEndpointHealth[] rows)
-        => Staging == StagingUse.None && rows.Any(row => row.Topology!.IsTokenGenerated)
+        => Staging == StagingUse.None && rows.Any(row => row.Topology!.InitialClusterTokenGenerated)
             ? rows
             : [.. rows.GroupBy(row => row.Topology!, ReferenceEqualityComparer.Instance)
                 .SelectMany(cluster => BootstrapIds.Explain((EtcdTopology)cluster.Key!, [.. cluster]))];

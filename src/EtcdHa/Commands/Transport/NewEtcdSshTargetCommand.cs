@@ -205,10 +205,10 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
             this.Attempt(hostName, () =>
             {
                 var named = new EtcdSshTarget(hostName);
-                string? userName = SshParameters.UserName(UserName ?? named.UserName, Credential);
-                SshNames.CheckHost(named.HostName);
+                string? userName = SshParameters.UserName(UserName ?? named.User, Credential);
+                SshNames.CheckHost(named.Host);
                 SshNames.CheckUser(userName);
-                WriteObject(new EtcdSshTarget(named.HostName, Port ?? named.Port, userName)
+                WriteObject(new EtcdSshTarget(named.Host, Port ?? named.Port, userName)
                 {
                     IdentityFile = SshParameters.Files(this, IdentityFile),
                     CertificateFile = SshParameters.Files(this, CertificateFile),

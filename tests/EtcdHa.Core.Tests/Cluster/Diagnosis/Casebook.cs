@@ -223,7 +223,7 @@ internal static class Casebook
     public static ClusterFacts Service(ClusterFacts facts)
         => facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd } };
 
-    private static ClusterFacts Guessed(ClusterFacts facts) => facts with { Topology = facts.Topology with { IsMemberListGuessed = true } };
+    private static ClusterFacts Guessed(ClusterFacts facts) => facts with { Topology = facts.Topology with { MemberListGuessed = true } };
 
     private static ClusterFacts New(ClusterFacts facts) => facts.WithHosts(host => host with { Records = [] }) with
     {

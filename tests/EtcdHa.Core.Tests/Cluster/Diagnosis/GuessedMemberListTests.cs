@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 public sealed class GuessedMemberListTests
 {
     private static readonly ClusterFacts Known = ModelFacts.Of(new([new(Role.Voter, Data.Empty, Pod.Exited)]) { IsStacked = true });
-    private static readonly ClusterFacts Guessed = Known with { Topology = Known.Topology with { IsMemberListGuessed = true } };
+    private static readonly ClusterFacts Guessed = Known with { Topology = Known.Topology with { MemberListGuessed = true } };
     private static readonly ModelHost Wiped = new(Role.Removed, Data.Empty, Pod.Exited);
     private static readonly ClusterFacts BesideWiped = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped]) { IsStacked = true });
 
@@ -63,7 +63,7 @@ public sealed class GuessedMemberListTests
         EtcdSnapshotMember[] saved = [.. Enumerable.Range(0, membersInBackup).Select(i => new EtcdSnapshotMember($"{i + 1}", $"infra{i}"))];
         ClusterFacts startedAgain = alone with
         {
-            Topology = alone.Topology with { IsMemberListGuessed = isGuessed },
+            Topology = alone.Topology with { MemberListGuessed = isGuessed },
             Snapshots = [backup with { Content = backup.Content with { Members = saved } }],
             UidKeys = alone.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, 30)),
         };
@@ -78,7 +78,7 @@ public sealed class GuessedMemberListTests
     [Fact]
     public void Wiped_nodes_beside_a_cluster_of_one_are_dropped_only_by_the_refresh_that_ends_the_guess()
     {
-        ClusterFacts facts = BesideWiped with { Topology = BesideWiped.Topology with { IsMemberListGuessed = true } };
+        ClusterFacts facts = BesideWiped with { Topology = BesideWiped.Topology with { MemberListGuessed = true } };
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
@@ -104,7 +104,7 @@ public sealed class GuessedMemberListTests
     {
         ClusterFacts facts = BesideWiped.WithHosts(host => host with { StoredMembers = new([], []), Records = [] }) with
         {
-            Topology = BesideWiped.Topology with { IsMemberListGuessed = true },
+            Topology = BesideWiped.Topology with { MemberListGuessed = true },
             UidKeys = BesideWiped.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, 30)),
         };
 
@@ -121,7 +121,7 @@ public sealed class GuessedMemberListTests
     {
         ClusterFacts facts = BesideWiped.WithHosts(host => host with { StoredMembers = new([], []), Records = [] }) with
         {
-            Topology = BesideWiped.Topology with { IsMemberListGuessed = isGuessed },
+            Topology = BesideWiped.Topology with { MemberListGuessed = isGuessed },
             UidKeys = BesideWiped.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, 1_000_000)),
             Snapshots = [],
         };
@@ -172,7 +172,7 @@ public sealed class GuessedMemberListTests
     {
         ClusterFacts facts = BesideWiped with
         {
-            Topology = BesideWiped.Topology with { IsMemberListGuessed = isGuessed },
+            Topology = BesideWiped.Topology with { MemberListGuessed = isGuessed },
             Hosts = [.. BesideWiped.Hosts.Take(reachableHosts).Select(host => host with { StoredMembers = null })],
         };
 
@@ -222,7 +222,7 @@ public sealed class GuessedMemberListTests
 
         EtcdClusterStatus status = ClusterStatus.Of(wiped with
         {
-            Topology = wiped.Topology with { ClusterId = null, IsMemberListGuessed = true },
+            Topology = wiped.Topology with { ClusterId = null, MemberListGuessed = true },
         });
 
         Assert.DoesNotContain(status.Findings, finding => finding.Id is EtcdFindingId.NotInstalled or EtcdFindingId.NeverStarted);

@@ -149,7 +149,7 @@ public sealed partial class HarmTests
     public void Kubeadm_regenerates_a_manifest_only_if_its_configuration_has_the_data_directory_in_use()
     {
         ClusterFacts facts = Casebook.Stacked(ModelHost.Healthy);
-        facts = facts with { Topology = facts.Topology with { DataDirectory = "/var/lib/etcd-restored" } };
+        facts = facts with { Topology = facts.Topology with { DataDir = "/var/lib/etcd-restored" } };
 
         Message advice = new KubeadmInstructions(facts).For(new(ClusterOperation.Install, facts.Topology.Members));
 

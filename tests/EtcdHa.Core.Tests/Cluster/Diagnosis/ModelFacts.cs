@@ -164,7 +164,7 @@ internal static class ModelFacts
             Path = Path.GetFullPath("/prod/etcd.yaml"),
             KubernetesVersion = "v1.33.13",
             ImageTag = "3.5.16-0",
-            KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
+            EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
             InitialClusterToken = $"token-{data}",
             Members = Members[..model.Hosts.Length],
         };

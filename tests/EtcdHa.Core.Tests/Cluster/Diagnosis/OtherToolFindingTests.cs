@@ -163,7 +163,7 @@ public sealed class OtherToolFindingTests
             new([Up, Up, Up]), host => isDataFound ? host : host with { Etcd = host.Etcd with { DataIds = null } });
 
         IReadOnlyList<EtcdAction> steps =
-            Steps(facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd, IsMemberListGuessed = true } });
+            Steps(facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd, MemberListGuessed = true } });
 
         Assert.Equal(isDataFound, steps.Any(step => step.Parameters.ContainsKey("ConfirmMemberList")));
         Assert.Equal(!isDataFound, steps.Any(step => step.Description.Contains("again into a new folder", StringComparison.Ordinal)));

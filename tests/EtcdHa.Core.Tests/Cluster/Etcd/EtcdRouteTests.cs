@@ -14,7 +14,7 @@ namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
 public sealed class EtcdRouteTests : IDisposable
 {
-    private static readonly EtcdMember Member = new("infra0", "127.0.0.1") { SshTarget = new("ubuntu@host") };
+    private static readonly EtcdMember Member = new("infra0", "127.0.0.1") { Ssh = new("ubuntu@host") };
     private static readonly EtcdTopology Topology = Make.Topology(members: [Member]);
     private static readonly SshTargetResolver Targets = new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
 

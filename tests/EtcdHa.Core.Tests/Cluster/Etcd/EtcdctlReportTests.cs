@@ -111,7 +111,7 @@ public sealed partial class EtcdctlReportTests
     [Fact]
     public void A_member_whose_ID_is_unknown_is_shown_by_its_name()
     {
-        EtcdTopology undecided = Cluster with { IsTokenGenerated = true };
+        EtcdTopology undecided = Cluster with { InitialClusterTokenGenerated = true };
         EtcdEndpointHealth row = Row("https://127.0.0.2:2379") with { Topology = undecided, Member = undecided.Members[0] };
 
         Assert.Equal("member infra0 is unreachable: [https://127.0.0.2:2379] are all unreachable", EtcdctlReport.V2([row]).Lines[1]);

@@ -44,7 +44,7 @@ public sealed class ClusterObserverTests
 
         EtcdQuorumDecision decision =
             QuorumRule.Decide(new Disruption(EtcdQuorumAction.Restart, _topology.Members[1]), view, TimeSpan.Zero);
-        Assert.Equal((2, 1, 2), (view.Quorum.Serving, decision.Remaining, decision.Quorum));
+        Assert.Equal((2, 1, 2), (view.Quorum.Healthy, decision.Remaining, decision.Quorum));
         return view.Quorum.Members[2];
     }
 }

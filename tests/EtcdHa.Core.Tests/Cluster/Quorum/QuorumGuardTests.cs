@@ -399,7 +399,7 @@ public sealed class QuorumGuardTests
     {
         foreach (EtcdMember member in cluster.Topology.Members)
         {
-            Directory.CreateDirectory(cluster[member.Name][cluster.Topology.DataDirectory]);
+            Directory.CreateDirectory(cluster[member.Name][cluster.Topology.DataDir]);
         }
 
         var settings = new DefragmentationPolicy { Pause = TimeSpan.Zero, MaxUnresponsiveTime = TimeSpan.FromMilliseconds(50) };

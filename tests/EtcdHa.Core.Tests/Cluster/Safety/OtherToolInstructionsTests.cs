@@ -16,7 +16,7 @@ public sealed class OtherToolInstructionsTests
 
     private static readonly ClusterFacts Services = Stacked with
     {
-        Topology = Stacked.Topology with { ManagedBy = EtcdManager.Systemd, DataDirectory = "/srv/etcd" },
+        Topology = Stacked.Topology with { ManagedBy = EtcdManager.Systemd, DataDir = "/srv/etcd" },
         Hosts = [.. Stacked.Hosts.Select(host => host with { Unit = new("etcd-main.service", "active") })],
     };
 
@@ -101,7 +101,7 @@ public sealed class OtherToolInstructionsTests
     public void A_new_manifest_from_kubeadm_uses_the_data_directory_of_the_member(string directory, string command)
     {
         ClusterFacts facts = ModelFacts.Of(new ModelCluster([Up, Up, Up with { Pod = Pod.NoManifest }]).Stacked());
-        facts = facts with { Topology = facts.Topology with { DataDirectory = directory } };
+        facts = facts with { Topology = facts.Topology with { DataDir = directory } };
 
         Assert.EndsWith(
             command, ManagerRule.Instructions(facts, new(ClusterOperation.Install, [Last])).ToString(), StringComparison.Ordinal);

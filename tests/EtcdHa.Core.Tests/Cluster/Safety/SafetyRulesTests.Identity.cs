@@ -179,7 +179,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_topology_has_a_cluster_ID_if_it_records_one_or_if_its_token_is_known()
     {
-        EtcdTopology pending = Three with { InitialClusterToken = null, IsTokenGenerated = true };
+        EtcdTopology pending = Three with { InitialClusterToken = null, InitialClusterTokenGenerated = true };
 
         Assert.Equal(["c"], ClusterIdentity.Of(pending).ClusterIds);
         Assert.Empty(ClusterIdentity.Of(pending with { ClusterId = null }).ClusterIds);

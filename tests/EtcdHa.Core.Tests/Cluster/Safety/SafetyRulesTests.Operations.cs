@@ -120,14 +120,14 @@ public sealed partial class SafetyRulesTests
     {
         HostFacts other = Host(Three with { InitialClusterToken = "other" }, 2, clusterId: null);
         ClusterFacts facts = Healthy();
-        ClusterFacts withoutToken = facts with { Topology = Three with { IsTokenGenerated = true }, Staged = new("/staging") };
+        ClusterFacts withoutToken = facts with { Topology = Three with { InitialClusterTokenGenerated = true }, Staged = new("/staging") };
 
         Assert.Equal(HostRole.Foreign, facts.RoleOf(WithoutCertificates(other)));
         Assert.Equal(HostRole.Empty, withoutToken.RoleOf(WithoutCertificates(other)));
         Assert.Equal(HostRole.Empty, facts.RoleOf(WithCa(other, OtherCa())));
         Assert.Equal(HostRole.Empty, facts.RoleOf(WithLeaf(other, Make.Now.AddHours(1))));
         Assert.Equal(HostRole.Empty, facts.RoleOf(WithoutCertificates(Host(Three, 2, clusterId: null))));
-        Assert.Equal(HostRole.Unknown, facts.RoleOf(Host(Three with { DataDirectory = "/data" }, 2, clusterId: null)));
+        Assert.Equal(HostRole.Unknown, facts.RoleOf(Host(Three with { DataDir = "/data" }, 2, clusterId: null)));
         Assert.Equal(HostRole.Unknown, facts.RoleOf(Host(Three with { ExtraArgs = [new("wal-dir", "/wal")] }, 2, clusterId: null)));
     }
 
@@ -140,7 +140,7 @@ public sealed partial class SafetyRulesTests
     {
         ClusterFacts facts = Facts(Three) with
         {
-            Topology = Three with { InitialClusterToken = token, IsTokenGenerated = isGenerated },
+            Topology = Three with { InitialClusterToken = token, InitialClusterTokenGenerated = isGenerated },
             Staged = new("/staging") { Topology = isStaged ? Three : null },
         };
 
@@ -151,7 +151,7 @@ public sealed partial class SafetyRulesTests
     public void Without_a_recorded_ID_the_cluster_is_the_one_that_most_hosts_of_this_build_have()
     {
         EtcdTopology first = Three with { ClusterId = null }, other = first with { InitialClusterToken = "other" };
-        EtcdTopology plain = first with { InitialClusterToken = null }, lost = plain with { IsTokenGenerated = true };
+        EtcdTopology plain = first with { InitialClusterToken = null }, lost = plain with { InitialClusterTokenGenerated = true };
         ulong computed = EtcdIds.ClusterId(first);
         static HostFacts Misnamed(EtcdTopology topology) => Host(topology, 0) with { Etcd = Host(topology, 1).Etcd };
 
@@ -186,7 +186,7 @@ public sealed partial class SafetyRulesTests
         HostFacts host = Host(Three, 2);
         ClusterFacts node = With(Healthy(), Edit(host, e => e with { Kubeconfig = "/etc/kubernetes/kubelet.conf" }));
         ClusterFacts forced = With(Healthy(), Host(Three with { ExtraArgs = [new("force-new-cluster", "true")] }, 2));
-        ClusterFacts elsewhere = With(Healthy(), Host(Three with { DataDirectory = "/data" }, 2));
+        ClusterFacts elsewhere = With(Healthy(), Host(Three with { DataDir = "/data" }, 2));
 
         AssertRefuses(SafetyRules.Refusal, node, "KubeletBelongsToCluster", [RotateCa, Install, Upgrade, ChangeMember, UninstallCluster]);
         AssertRefuses(SafetyRules.Refusal, With(Healthy(), Unmounted(host)), NotMounted, [RotateCa, Install, Upgrade, ChangeMember]);

@@ -102,7 +102,7 @@ public sealed partial class SafetyRulesTests
             "no-kubelet" => Edit(host, e => e with { IsKubeletRunning = false }),
             "deleted" => Edit(host, e => e with { LacksDataFiles = true }),
             "forced" => WithManifest(topology with { ExtraArgs = [new("force-new-cluster", "true")] }),
-            "elsewhere" => WithManifest(topology with { DataDirectory = "/data" }),
+            "elsewhere" => WithManifest(topology with { DataDir = "/data" }),
             "other-ca" => WithCa(host, OtherCa()),
             "expired" => WithCa(host, new(ExpiredCa(), Make.Now)),
             "half-expired" => WithCa(host, new(ExpiredCa() + Ca.Pem, Make.Now)),

@@ -228,7 +228,7 @@ public sealed partial class SafetyRulesTests
     {
         KubernetesVersion = "v1.33.13",
         ImageTag = "3.5.16-0",
-        KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
+        EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
         InitialClusterToken = "first-build",
         ClusterId = EtcdIds.Hex(ClusterId),
         Members = [.. Enumerable.Range(0, size).Select(i => new EtcdMember($"infra{i}", $"10.0.0.{6 + i}"))],

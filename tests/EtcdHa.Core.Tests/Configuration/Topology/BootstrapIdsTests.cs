@@ -83,7 +83,8 @@ public sealed class BootstrapIdsTests
     [Fact]
     public void IDs_are_not_compared_before_the_token_is_generated() =>
         Assert.All(
-            Explain(Cluster with { InitialClusterToken = null, IsTokenGenerated = true }, "a", "b", "c"), text => Assert.Empty(text));
+            Explain(Cluster with { InitialClusterToken = null, InitialClusterTokenGenerated = true }, "a", "b", "c"),
+            text => Assert.Empty(text));
 
     [Fact]
     public void Members_that_did_not_respond_are_not_reported()
@@ -109,7 +110,8 @@ public sealed class BootstrapIdsTests
             ulong.Parse(Assert.Single(rows.Select(r => r.ClusterId).Distinct())!, NumberStyles.HexNumber, null)
                 .ToString(CultureInfo.InvariantCulture));
         Assert.All(rows, row => Assert.Equal("http://127.0.0.1:2381", row.MetricsUrl));
-        Assert.All(MemberIdentities.Of(topology with { IsTokenGenerated = true }, null), row => Assert.Null(row.MemberId ?? row.ClusterId));
+        Assert.All(
+            MemberIdentities.Of(topology with { InitialClusterTokenGenerated = true }, null), row => Assert.Null(row.MemberId ?? row.ClusterId));
     }
 
     private static IReadOnlyList<string> Explain(EtcdTopology topology, params string?[] clusterIds) =>

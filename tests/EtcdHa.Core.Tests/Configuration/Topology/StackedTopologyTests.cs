@@ -21,7 +21,7 @@ public sealed class StackedTopologyTests
 
         EtcdTopology changed = file.WithMemberOf(file with { Members = [file.Members[0]] }, file.Members[1]);
 
-        Assert.Equal(hosts, string.Join(' ', changed.ControlPlaneHosts().Select(host => host.HostName)));
+        Assert.Equal(hosts, string.Join(' ', changed.ControlPlaneHosts().Select(host => host.Host)));
     }
 
     [Theory]

@@ -40,7 +40,7 @@ public sealed class TopologyEditsTests
         EtcdTopology limited = Desired with { ExtraArgs = [new("cipher-suites", suites)] };
         if (isAllowed)
         {
-            Assert.Equal(algorithm, limited.WithKeyAlgorithm(algorithm).KeyAlgorithm);
+            Assert.Equal(algorithm, limited.WithKeyAlgorithm(algorithm).EncryptionAlgorithm);
         }
         else
         {

@@ -45,18 +45,18 @@ public sealed class TopologyFileTests
         EtcdTopology topology = TopologyFile.Read(Yaml, "cluster.yaml");
 
         Assert.Equal("v1.36.3", topology.KubernetesVersion);
-        Assert.Equal(TimeSpan.FromHours(4380), topology.CertificateValidity);
-        Assert.Equal(TimeSpan.FromHours(87600), topology.CaCertificateValidity);
+        Assert.Equal(TimeSpan.FromHours(4380), topology.CertificateValidityPeriod);
+        Assert.Equal(TimeSpan.FromHours(87600), topology.CaCertificateValidityPeriod);
         Assert.Equal(new EtcdNameValue("quota-backend-bytes", "8589934592"), Assert.Single(topology.ExtraArgs));
         Assert.Equal(
             ("ubuntu", EtcdHostKeyPolicy.AcceptNew, TimeSpan.FromSeconds(90)),
-            (topology.Ssh.UserName, topology.Ssh.HostKeyPolicy, topology.Ssh.ConnectTimeout));
+            (topology.Ssh.User, topology.Ssh.HostKeyPolicy, topology.Ssh.ConnectTimeout));
         Assert.Equal(["~/.ssh/id_ed25519"], topology.Ssh.IdentityFile);
-        Assert.Equal(new EtcdSshTarget("10.0.1.6", 2222, "ubuntu"), topology.Members[0].SshTarget);
+        Assert.Equal(new EtcdSshTarget("10.0.1.6", 2222, "ubuntu"), topology.Members[0].Ssh);
         Assert.Equal(12380, topology.Members[1].PeerPort);
         Assert.Equal(["infra1.example.com"], topology.Members[1].ServerCertSans);
-        Assert.Equal("SHA256:abc", topology.Members[1].SshTarget!.HostKeyFingerprint);
-        Assert.Null(topology.Members[1].SshTarget!.Port);
+        Assert.Equal("SHA256:abc", topology.Members[1].Ssh!.HostKeyFingerprint);
+        Assert.Null(topology.Members[1].Ssh!.Port);
     }
 
     [Fact]
@@ -65,8 +65,8 @@ public sealed class TopologyFileTests
         EtcdTopology topology = Samples.Guide() with
         {
             InitialClusterToken = "etcd-cluster-1",
-            IsTokenGenerated = true,
-            Members = [new("infra0", "10.0.0.6") { SshTarget = new("ubuntu@10.0.0.6") }],
+            InitialClusterTokenGenerated = true,
+            Members = [new("infra0", "10.0.0.6") { Ssh = new("ubuntu@10.0.0.6") }],
         };
 
         const string Expected = """
@@ -95,7 +95,7 @@ public sealed class TopologyFileTests
     {
         EtcdTopology topology = TopologyFile.Read(Head + line + Members, "f");
 
-        Assert.Equal((token, isGenerated), (topology.InitialClusterToken, topology.IsTokenGenerated));
+        Assert.Equal((token, isGenerated), (topology.InitialClusterToken, topology.InitialClusterTokenGenerated));
         Assert.Contains(line, TopologyFile.Write(topology), StringComparison.Ordinal);
     }
 
@@ -199,7 +199,7 @@ public sealed class TopologyFileTests
         EtcdTopology topology = Samples.Guide() with
         {
             Ssh = new EtcdSshSettings { JumpHost = [jump, new("inner") { IdentitiesOnly = true }] },
-            Members = [new("infra0", "10.0.0.6") { SshTarget = new("ubuntu@10.0.0.6") { Password = secret } }],
+            Members = [new("infra0", "10.0.0.6") { Ssh = new("ubuntu@10.0.0.6") { Password = secret } }],
         };
 
         string yaml = TopologyFile.Write(topology);
@@ -330,7 +330,7 @@ public sealed class TopologyFileTests
             from peers in texts
             select new EtcdMember(name, address)
             {
-                SshTarget = ssh,
+                Ssh = ssh,
                 ClientPort = client,
                 PeerPort = peer,
                 MetricsPort = metrics,
@@ -353,7 +353,7 @@ public sealed class TopologyFileTests
             from weak in flag
             select new EtcdSshSettings
             {
-                UserName = user,
+                User = user,
                 Port = number,
                 IdentityFile = identity,
                 KnownHostsFile = known,
@@ -399,16 +399,16 @@ public sealed class TopologyFileTests
                 KubeadmApiVersion = api,
                 ImageRepository = repository,
                 ImageTag = tag,
-                DataDirectory = data,
-                CertificatesDirectory = certificates,
+                DataDir = data,
+                CertificatesDir = certificates,
                 ClientPort = ports.Item1,
                 PeerPort = ports.Item2,
                 MetricsPort = ports.Item3,
-                KeyAlgorithm = algorithm,
-                CertificateValidity = leaf ?? TimeSpan.FromHours(8760),
-                CaCertificateValidity = ca ?? TimeSpan.FromHours(87600),
+                EncryptionAlgorithm = algorithm,
+                CertificateValidityPeriod = leaf ?? TimeSpan.FromHours(8760),
+                CaCertificateValidityPeriod = ca ?? TimeSpan.FromHours(87600),
                 InitialClusterToken = token,
-                IsTokenGenerated = generated,
+                InitialClusterTokenGenerated = generated,
                 ExtraArgs = arguments,
                 HealthCheckTimeout = health ?? TimeSpan.FromMinutes(4),
                 ExtraEnvs = [.. variables],

@@ -23,7 +23,7 @@ public sealed class TopologyRulesTests
         EtcdTopology topology = Samples.Guide() with
         {
             KubernetesVersion = "1.36.3",
-            DataDirectory = "/var/lib/etcd/",
+            DataDir = "/var/lib/etcd/",
             Members = [new("infra0", "FD00:0010::0006") { ServerCertSans = ["FD00:0:0:0::1"] }],
             PeerCertSans = ["2001:DB8:0:0:1:0:0:1"],
         };
@@ -31,7 +31,7 @@ public sealed class TopologyRulesTests
         EtcdTopology canonical = TopologyRules.Validate(topology).Topology;
 
         Assert.Equal("v1.36.3", canonical.KubernetesVersion);
-        Assert.Equal("/var/lib/etcd", canonical.DataDirectory);
+        Assert.Equal("/var/lib/etcd", canonical.DataDir);
         Assert.Equal("fd00:10::6", canonical.Members[0].Address);
         Assert.Equal(["fd00::1"], canonical.Members[0].ServerCertSans);
         Assert.Equal(["2001:db8::1:0:0:1"], canonical.PeerCertSans);
@@ -98,7 +98,7 @@ public sealed class TopologyRulesTests
         const string ErrorId = "MemberAddressLoopback";
 
         Refused(t => t with { Members = [new("a", other), new("b", loopback)] }, ErrorId);
-        Refused(t => t with { Members = [new("b", loopback) { SshTarget = new("ubuntu@10.0.0.6") }] }, ErrorId);
+        Refused(t => t with { Members = [new("b", loopback) { Ssh = new("ubuntu@10.0.0.6") }] }, ErrorId);
         Assert.Equal(ErrorId, Assert.Throws<EtcdTopologyException>(() => new EtcdMember("a", other).OnHost(loopback)).ErrorId);
     }
 
@@ -128,17 +128,17 @@ public sealed class TopologyRulesTests
         Refused(t => t with { Members = [new("a", "fd00::6"), new("b", "FD00:0::6")] }, "MemberAddressDuplicate");
         Refused(t => t with { Members = [new("a", "10.0.0.6") { ClientPort = 12379 }, new("b", "10.0.0.6")] }, "MemberAddressDuplicate");
         Refused(
-            t => t with { Members = [new("a", "10.0.0.6"), new("b", "10.0.0.7") { SshTarget = new("ubuntu@10.0.0.6") }] },
+            t => t with { Members = [new("a", "10.0.0.6"), new("b", "10.0.0.7") { Ssh = new("ubuntu@10.0.0.6") }] },
             "MemberSshTargetDuplicate");
         Refused(
             t => t with
             {
-                Members = [new("a", "10.0.0.6") { SshTarget = new("Jump:2201") }, new("b", "10.0.0.7") { SshTarget = new("jump:2201") }],
+                Members = [new("a", "10.0.0.6") { Ssh = new("Jump:2201") }, new("b", "10.0.0.7") { Ssh = new("jump:2201") }],
             },
             "MemberSshTargetDuplicate");
         Accepted(t => t with
         {
-            Members = [new("a", "10.0.0.6") { SshTarget = new("jump:2201") }, new("b", "10.0.0.7") { SshTarget = new("jump:2202") }],
+            Members = [new("a", "10.0.0.6") { Ssh = new("jump:2201") }, new("b", "10.0.0.7") { Ssh = new("jump:2202") }],
         });
     }
 
@@ -246,10 +246,10 @@ public sealed class TopologyRulesTests
     {
         Func<EtcdTopology, EtcdTopology>[] changes =
         [
-            t => t with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 },
-            t => t with { KeyAlgorithm = EtcdKeyAlgorithm.Rsa3072 },
-            t => t with { CertificateValidity = TimeSpan.FromHours(100) },
-            t => t with { CaCertificateValidity = TimeSpan.FromHours(8760) },
+            t => t with { EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256 },
+            t => t with { EncryptionAlgorithm = EtcdKeyAlgorithm.Rsa3072 },
+            t => t with { CertificateValidityPeriod = TimeSpan.FromHours(100) },
+            t => t with { CaCertificateValidityPeriod = TimeSpan.FromHours(8760) },
             t => t with { ExtraEnvs = [new("GOMAXPROCS", "2")] },
             t => t with { ExtraArgs = [new("cipher-suites", "a"), new("cipher-suites", "b")] },
         ];
@@ -315,16 +315,16 @@ public sealed class TopologyRulesTests
     [Fact]
     public void Directories_must_be_absolute_normalized_and_must_not_overlap()
     {
-        Refused(t => t with { DataDirectory = "var/lib/etcd" }, "PathNotAbsolute");
-        Refused(t => t with { CertificatesDirectory = "" }, "PathNotAbsolute");
-        Refused(t => t with { DataDirectory = "/" }, "PathInvalid");
-        Refused(t => t with { DataDirectory = "/var/../etc" }, "PathInvalid");
-        Refused(t => t with { DataDirectory = "/var//etcd" }, "PathInvalid");
-        Refused(t => t with { DataDirectory = "/var/et\ncd" }, "PathInvalid");
-        Refused(t => t with { DataDirectory = "/etc/kubernetes/pki/etcd" }, "PathsOverlap");
-        Refused(t => t with { DataDirectory = "/etc/kubernetes" }, "PathsOverlap");
-        Refused(t => t with { CertificatesDirectory = "/etc/kubernetes/manifests/pki" }, "PathsOverlap");
-        Accepted(t => t with { DataDirectory = "/data/etcd dir" });
+        Refused(t => t with { DataDir = "var/lib/etcd" }, "PathNotAbsolute");
+        Refused(t => t with { CertificatesDir = "" }, "PathNotAbsolute");
+        Refused(t => t with { DataDir = "/" }, "PathInvalid");
+        Refused(t => t with { DataDir = "/var/../etc" }, "PathInvalid");
+        Refused(t => t with { DataDir = "/var//etcd" }, "PathInvalid");
+        Refused(t => t with { DataDir = "/var/et\ncd" }, "PathInvalid");
+        Refused(t => t with { DataDir = "/etc/kubernetes/pki/etcd" }, "PathsOverlap");
+        Refused(t => t with { DataDir = "/etc/kubernetes" }, "PathsOverlap");
+        Refused(t => t with { CertificatesDir = "/etc/kubernetes/manifests/pki" }, "PathsOverlap");
+        Accepted(t => t with { DataDir = "/data/etcd dir" });
     }
 
     [Theory]
@@ -352,21 +352,23 @@ public sealed class TopologyRulesTests
     [Fact]
     public void Validity_must_be_positive_whole_seconds_and_a_leaf_must_not_outlast_its_CA()
     {
-        Refused(t => t with { CertificateValidity = TimeSpan.Zero }, "ValidityInvalid");
-        Refused(t => t with { CaCertificateValidity = TimeSpan.FromHours(-1) }, "ValidityInvalid");
-        Refused(t => t with { CertificateValidity = TimeSpan.FromMilliseconds(1500) }, "ValidityInvalid");
-        Refused(t => t with { CaCertificateValidity = TimeSpan.MaxValue }, "ValidityInvalid");
-        Refused(t => t with { CertificateValidity = TimeSpan.FromHours(87601) }, "ValidityInvalid");
+        Refused(t => t with { CertificateValidityPeriod = TimeSpan.Zero }, "ValidityInvalid");
+        Refused(t => t with { CaCertificateValidityPeriod = TimeSpan.FromHours(-1) }, "ValidityInvalid");
+        Refused(t => t with { CertificateValidityPeriod = TimeSpan.FromMilliseconds(1500) }, "ValidityInvalid");
+        Refused(t => t with { CaCertificateValidityPeriod = TimeSpan.MaxValue }, "ValidityInvalid");
+        Refused(t => t with { CertificateValidityPeriod = TimeSpan.FromHours(87601) }, "ValidityInvalid");
         Assert.Contains(
-            Accepted(t => t with { CertificateValidity = TimeSpan.FromHours(8761) }), w => w.Contains("8760h", StringComparison.Ordinal));
+            Accepted(t => t with { CertificateValidityPeriod = TimeSpan.FromHours(8761) }),
+            w => w.Contains("8760h", StringComparison.Ordinal));
     }
 
     [Fact]
     public void ECDSA_P384_requires_Kubernetes_1_34()
     {
         Refused(
-            t => t with { KubernetesVersion = "v1.33.13", KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP384 }, "TopologyKeyAlgorithmUnsupported");
-        Accepted(t => t with { KubernetesVersion = "v1.34.0", KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP384 });
+            t => t with { KubernetesVersion = "v1.33.13", EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP384 },
+            "TopologyKeyAlgorithmUnsupported");
+        Accepted(t => t with { KubernetesVersion = "v1.34.0", EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP384 });
     }
 
     [Theory]
@@ -397,7 +399,7 @@ public sealed class TopologyRulesTests
     [InlineData("client-cert-auth", "true")]
     [InlineData("peer-key-file", "/etc/kubernetes/pki/etcd/peer.key")]
     public void An_extra_argument_that_matches_the_topology_is_accepted(string name, string value)
-        => Assert.Empty(Accepted(t => t with { DataDirectory = "/data", ExtraArgs = [new(name, value)] }));
+        => Assert.Empty(Accepted(t => t with { DataDir = "/data", ExtraArgs = [new(name, value)] }));
 
     [Fact]
     public void Extra_arguments_including_duplicates_are_accepted_unless_they_conflict()
@@ -470,7 +472,7 @@ public sealed class TopologyRulesTests
     {
         Refused(t => t with { Ssh = new() { ConnectTimeout = TimeSpan.Zero } }, "TimeoutInvalid");
         RefusedMember(
-            new("infra0", "10.0.0.6") { SshTarget = new EtcdSshTarget("h") { ConnectTimeout = TimeSpan.FromSeconds(-1) } },
+            new("infra0", "10.0.0.6") { Ssh = new EtcdSshTarget("h") { ConnectTimeout = TimeSpan.FromSeconds(-1) } },
             "TimeoutInvalid");
     }
 

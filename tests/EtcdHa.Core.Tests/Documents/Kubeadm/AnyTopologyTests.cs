@@ -35,8 +35,8 @@ public class AnyTopologyTests
             }
 
             Assert.Equal(
-                (topology.KeyAlgorithm, topology.CertificateValidity, topology.CaCertificateValidity),
-                (again.KeyAlgorithm, again.CertificateValidity, again.CaCertificateValidity));
+                (topology.EncryptionAlgorithm, topology.CertificateValidityPeriod, topology.CaCertificateValidityPeriod),
+                (again.EncryptionAlgorithm, again.CertificateValidityPeriod, again.CaCertificateValidityPeriod));
         });
 
     [Theory]
@@ -84,10 +84,10 @@ public class AnyTopologyTests
         Assert.Equal(EtcdImage.For(topology), Text(container, "image"));
         Assert.Equal(spec.Environment.Select(e => (e.Name, e.FieldPath ?? e.Value)), Environment(container, "env"));
         Assert.Equal(
-            [topology.DataDirectory, topology.CertificatesDirectory + "/etcd"],
+            [topology.DataDir, topology.CertificatesDir + "/etcd"],
             container["volumeMounts"].AsSequence().Select(m => Text(m, "mountPath")));
         Assert.Equal(
-            [topology.CertificatesDirectory + "/etcd", topology.DataDirectory],
+            [topology.CertificatesDir + "/etcd", topology.DataDir],
             pod["volumes"].AsSequence().Select(v => Text(v["hostPath"], "path")));
         if (spec.Shape.ListensForMetrics)
         {
@@ -106,12 +106,12 @@ public class AnyTopologyTests
         => AnyTopology.Check(version, api, topology =>
         {
             EtcdExternalConfig config =
-                ExternalConfigWriter.Write(topology, version, api, topology.DataDirectory, topology.CertificatesDirectory, "/k");
+                ExternalConfigWriter.Write(topology, version, api, topology.DataDir, topology.CertificatesDir, "/k");
             YamlNode external = Assert.Single(Load(config.Content)).RootNode["etcd"]["external"];
 
             Assert.Equal(topology.Members.Select(m => m.ClientUrl(topology)), external["endpoints"].AsSequence().Select(e => e.ToString()));
             Assert.Equal(
-                [topology.DataDirectory, topology.CertificatesDirectory, "/k"],
+                [topology.DataDir, topology.CertificatesDir, "/k"],
                 new[] { "caFile", "certFile", "keyFile" }.Select(k => Text(external, k)));
         });
 

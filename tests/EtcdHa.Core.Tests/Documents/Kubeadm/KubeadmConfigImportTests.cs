@@ -375,12 +375,12 @@ public sealed class KubeadmConfigImportTests
                 ServerCertSans = common,
                 PeerCertSans = common,
                 InitialClusterToken = token,
-                DataDirectory = data,
+                DataDir = data,
                 ImageRepository = repository,
                 HealthCheckTimeout = TimeSpan.FromMinutes(timeout),
                 ExtraArgs = argument.Length == 0 ? [] : [new("aa-last", argument), new("max-wals", "7")],
-                KeyAlgorithm = algorithm,
-                CertificateValidity = TimeSpan.FromHours(leaf),
+                EncryptionAlgorithm = algorithm,
+                CertificateValidityPeriod = TimeSpan.FromHours(leaf),
                 ExtraEnvs = environment,
             };
     }

@@ -39,11 +39,11 @@ public sealed class KubeadmConfigWriterTests
             InitialClusterToken = "etcd-cluster-1",
             ImageRepository = "registry.example.com/k8s",
             ImageTag = "3.6.5-0",
-            DataDirectory = "/data/etcd",
-            CertificatesDirectory = "/etc/etcd/pki",
-            KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
-            CertificateValidity = TimeSpan.FromHours(4380),
-            CaCertificateValidity = TimeSpan.FromMinutes(90),
+            DataDir = "/data/etcd",
+            CertificatesDir = "/etc/etcd/pki",
+            EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
+            CertificateValidityPeriod = TimeSpan.FromHours(4380),
+            CaCertificateValidityPeriod = TimeSpan.FromMinutes(90),
             ClientPort = 3379,
             MetricsPort = 3381,
             ServerCertSans = ["*.etcd.example.com", "10.0.0.6"],
@@ -190,7 +190,7 @@ public sealed class KubeadmConfigWriterTests
     [Fact]
     public void A_setting_that_the_API_version_does_not_support_is_refused()
     {
-        EtcdTopology topology = Samples.Guide("v1.30.14") with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
+        EtcdTopology topology = Samples.Guide("v1.30.14") with { EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
 
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => KubeadmConfigWriter.Write(topology, topology.Members[0]));
 

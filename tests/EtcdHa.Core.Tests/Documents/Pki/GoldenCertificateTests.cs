@@ -25,17 +25,17 @@ public class GoldenCertificateTests
         EtcdTopology topology = golden.CertificateTopology();
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
         using PemWithKey ca = CertificateFactory.CreateCa(
-            topology.KeyAlgorithm, Make.Now, topology.CaCertificateValidity, rules, algorithm => Make.SharedKey(algorithm, 0));
+            topology.EncryptionAlgorithm, Make.Now, topology.CaCertificateValidityPeriod, rules, algorithm => Make.SharedKey(algorithm, 0));
         using IssuingCa issuer = Make.Issuer(ca);
         string theirCa = golden.Certificate(KubeadmCertificates.CaName);
         List<(string Name, string Theirs, string Ours)> outlines =
             [(KubeadmCertificates.CaName, DerOutline.OfCa(theirCa), DerOutline.OfCa(ca.Pem))];
-        using PrivateKey key = Make.SharedKey(topology.KeyAlgorithm, 1);
+        using PrivateKey key = Make.SharedKey(topology.EncryptionAlgorithm, 1);
         foreach (CertificateProfile profile in golden.Leaves())
         {
             // kubeadm created each leaf in a separate process, some time after the CA.
             using PemWithKey leaf =
-                CertificateFactory.CreateLeaf(profile, issuer, key, Make.Now.AddSeconds(2), topology.CertificateValidity, rules);
+                CertificateFactory.CreateLeaf(profile, issuer, key, Make.Now.AddSeconds(2), topology.CertificateValidityPeriod, rules);
             outlines.Add((
                 profile.Name,
                 DerOutline.OfLeaf(golden.Certificate(profile.Name), theirCa, rules.LeafBackdating is null),
@@ -79,7 +79,7 @@ public class GoldenCertificateTests
                     bool expires = now > leaf.NotAfter;
                     CertificateKey key = CertificateKey.FromPublicKeyInfo(leaf.PublicKey.ExportSubjectPublicKeyInfo());
                     IReadOnlyList<string> findings =
-                        CertificateChecks.CheckLeaf(golden.Certificate(profile.Name), key, ca, profile, topology.KeyAlgorithm, now);
+                        CertificateChecks.CheckLeaf(golden.Certificate(profile.Name), key, ca, profile, topology.EncryptionAlgorithm, now);
                     Assert.Equal(expires, findings.Count == 1 && findings[0].StartsWith("expired", StringComparison.Ordinal));
                     Assert.True(expires || findings.Count == 0, string.Join('\n', findings));
                     Assert.Equal(expires, CertificateChecks.CheckCa(ca, null, now).Any());

@@ -16,7 +16,7 @@ internal static class Make
     public static EtcdTopology Topology(EtcdKeyAlgorithm algorithm = EtcdKeyAlgorithm.EcdsaP256, params EtcdMember[] members) => new()
     {
         KubernetesVersion = "v1.36.3",
-        KeyAlgorithm = algorithm,
+        EncryptionAlgorithm = algorithm,
         Members = members.Length > 0
             ? members
             : [new EtcdMember("infra0", "10.0.0.6"), new EtcdMember("infra1", "10.0.0.7"), new EtcdMember("infra2", "10.0.0.8")],

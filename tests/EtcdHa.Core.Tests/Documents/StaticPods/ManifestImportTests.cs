@@ -158,7 +158,7 @@ public sealed class ManifestImportTests
 
         EtcdTopology topology = ManifestImport.Read(members, new()).Topology;
 
-        Assert.Equal("/srv/etcd", topology.DataDirectory);
+        Assert.Equal("/srv/etcd", topology.DataDir);
         Assert.Equal(["ETCD_LOG_LEVEL=debug"], topology.ExtraEnvs.Select(e => $"{e}"));
     }
 

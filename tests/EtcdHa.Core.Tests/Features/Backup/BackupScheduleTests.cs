@@ -77,7 +77,7 @@ public sealed class BackupScheduleTests
     public async Task Backups_of_an_earlier_cluster_on_the_same_host_do_not_count()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
-        string wal = cluster.Topology.DataDirectory + "/member/wal/0.wal";
+        string wal = cluster.Topology.DataDir + "/member/wal/0.wal";
         cluster.Host.Write(wal, "");
         File.WriteAllBytes(cluster.Host[wal], WalBytes.Head);
         cluster.Host.Write($"{BackupScript.Folder}/c-2026-12-23T080000Z-r2.db", "old");

@@ -346,7 +346,7 @@ public sealed class ClusterBackupTests : IDisposable
     {
         await using TestCluster cluster = await StartAsync();
         string own = EtcdIds.Hex(WalBytes.Ids.ClusterId);
-        string wal = cluster.Topology.DataDirectory + "/member/wal/0.wal";
+        string wal = cluster.Topology.DataDir + "/member/wal/0.wal";
         cluster.Host.Write(wal, "");
         File.WriteAllBytes(cluster.Host[wal], WalBytes.Head);
         Save(cluster.Host, own + "-2026-12-23T080000Z-r20.db", Data);
@@ -409,7 +409,7 @@ public sealed class ClusterBackupTests : IDisposable
     private static async Task<TestCluster> StartAsync(int members = 2)
     {
         TestCluster cluster = await TestCluster.CreateAsync(members);
-        cluster.Topology = cluster.Topology with { Name = "prod/eu", IsTokenGenerated = false };
+        cluster.Topology = cluster.Topology with { Name = "prod/eu", InitialClusterTokenGenerated = false };
         foreach (EtcdMember member in cluster.Topology.Members)
         {
             cluster[member.Name].Write(MemberSteps.ManifestPath, EtcdManifest.Write(cluster.Topology, member), "600");

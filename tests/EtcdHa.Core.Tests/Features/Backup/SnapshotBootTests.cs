@@ -136,7 +136,7 @@ public sealed class SnapshotBootTests : IDisposable
             esac
             exec env -i ETCDCTL_API=3 "$program" "$@"
             """);
-        EtcdTopology topology = Samples.Guide() with { DataDirectory = etcd.DataDirectory(0) };
+        EtcdTopology topology = Samples.Guide() with { DataDir = etcd.DataDirectory(0) };
         await using FileStream file = File.OpenRead(path);
         return await new SnapshotBoot(host.Session, topology, topology.Members[0]).RunAsync(
             file, Convert.ToHexStringLower(SHA256.HashData(file)), hasChecksum: true, progress,

@@ -67,7 +67,7 @@ public sealed class CertificateRenewalTests
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         EtcdTopology valid = cluster.Topology;
-        cluster.Topology = valid with { CertificateValidity = TimeSpan.FromHours(1) };
+        cluster.Topology = valid with { CertificateValidityPeriod = TimeSpan.FromHours(1) };
         foreach (EtcdMember member in valid.Members)
         {
             await cluster.StageAsync(member, DateTimeOffset.UtcNow.AddHours(-2));
@@ -89,7 +89,7 @@ public sealed class CertificateRenewalTests
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         EtcdTopology valid = cluster.Topology;
         EtcdMember member = valid.Members[0];
-        cluster.Topology = valid with { CertificateValidity = TimeSpan.FromHours(1) };
+        cluster.Topology = valid with { CertificateValidityPeriod = TimeSpan.FromHours(1) };
         await cluster.StageAsync(member, DateTimeOffset.UtcNow.AddHours(-2));
         cluster.CopyTo(member);
         cluster.Topology = valid;
@@ -144,7 +144,7 @@ public sealed class CertificateRenewalTests
     public async Task A_member_that_reads_its_certificates_elsewhere_is_refused_before_anything_is_touched()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
-        cluster.Topology = cluster.Topology with { CertificatesDirectory = "/etc/kubernetes/other" };
+        cluster.Topology = cluster.Topology with { CertificatesDir = "/etc/kubernetes/other" };
 
         Assert.Empty(await cluster.RenewAsync());
 
@@ -204,7 +204,7 @@ public sealed class CertificateRenewalTests
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         Directory.Delete(cluster.StagingPath, recursive: true);
-        EtcdTopology brief = cluster.Topology with { CaCertificateValidity = TimeSpan.FromHours(1) };
+        EtcdTopology brief = cluster.Topology with { CaCertificateValidityPeriod = TimeSpan.FromHours(1) };
         await cluster.Folder.Ca.EnsureAsync(brief, DateTimeOffset.UtcNow.AddDays(-1), TestContext.Current.CancellationToken);
         int requested = cluster[0].Traffic.Count;
 

@@ -15,7 +15,7 @@ public sealed class ClientFilesTests
 {
     private const string Pki = "/etc/kubernetes/pki";
 
-    private static readonly EtcdTopology Cluster = Make.Topology() with { CertificatesDirectory = "/etc/etcd-pki" };
+    private static readonly EtcdTopology Cluster = Make.Topology() with { CertificatesDir = "/etc/etcd-pki" };
     private static readonly PemWithKey Ca = Make.Ca();
     private static readonly StagedClient Client = MakeClient(Ca);
 

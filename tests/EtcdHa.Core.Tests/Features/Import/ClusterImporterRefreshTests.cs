@@ -66,7 +66,7 @@ public sealed class ClusterImporterRefreshTests
 
         EtcdTopology file = stale.WithHostStateOf(await RefreshAsync(cluster, stale, confirms: true));
 
-        Assert.Equal(["10.0.0.6", "10.0.0.20", "10.0.0.7"], file.ControlPlaneHosts().Select(host => host.HostName));
+        Assert.Equal(["10.0.0.6", "10.0.0.20", "10.0.0.7"], file.ControlPlaneHosts().Select(host => host.Host));
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class ClusterImporterRefreshTests
             cluster[member.Name].WriteWal(built, member);
         }
 
-        cluster.Topology = built with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(built)), IsTokenGenerated = false };
+        cluster.Topology = built with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(built)), InitialClusterTokenGenerated = false };
         return cluster;
     }
 

@@ -98,7 +98,7 @@ public sealed partial class ClusterImporterTests
 
         EtcdTopology found = (await ImportAsync(cluster, list: new([ListedWithIds(cluster)[0] with { PeerUrls = [url] }])))!.Topology;
 
-        Assert.Equal(("infra0=https://10.0.0.6:2380", true), (found.InitialCluster(), found.IsMemberListGuessed));
+        Assert.Equal(("infra0=https://10.0.0.6:2380", true), (found.InitialCluster(), found.MemberListGuessed));
     }
 
     [Fact]
@@ -180,7 +180,8 @@ public sealed partial class ClusterImporterTests
             cluster[member.Name].Install("find", ":");
         }
 
-        cluster.Topology = cluster.Topology with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(cluster.Topology)), IsTokenGenerated = false };
+        cluster.Topology =
+            cluster.Topology with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(cluster.Topology)), InitialClusterTokenGenerated = false };
         TopologyStore.WriteStaged(cluster.Topology, cluster.StagingPath);
         return cluster;
     }

@@ -33,7 +33,7 @@ public sealed partial class ClusterImporterTests
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
 
         string uid = Assert.IsType<string>(found.Topology.ClusterUid);
-        EtcdTopology expected = built with { IsTokenGenerated = false, ClusterId = "beef", ClusterUid = uid };
+        EtcdTopology expected = built with { InitialClusterTokenGenerated = false, ClusterId = "beef", ClusterUid = uid };
         Assert.Equal(TopologyFile.Write(expected), TopologyFile.Write(found.Topology));
         Assert.Equal(before, built.Members.Select(m => cluster[m.Name].Snapshot()));
         ImportedStaging.RequireEmptyOrImported(cluster.StagingPath);
@@ -124,7 +124,7 @@ public sealed partial class ClusterImporterTests
 
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
 
-        Assert.Equal(["10.0.0.6", "10.0.0.8"], found.Topology.ControlPlaneHosts().Select(host => host.HostName));
+        Assert.Equal(["10.0.0.6", "10.0.0.8"], found.Topology.ControlPlaneHosts().Select(host => host.Host));
     }
 
     [Fact]
@@ -139,7 +139,7 @@ public sealed partial class ClusterImporterTests
             [Path.Combine(cluster.Host.Root, "etcd"), "-c", "cd /var/lib/service; read -r line; :", "etcd", .. flags]);
         await HangGuard.UntilAsync(() => etcd.Name == "etcd");
 
-        Assert.Equal("/var/lib/service/infra0.etcd", (await ImportAsync(cluster))?.Topology.DataDirectory);
+        Assert.Equal("/var/lib/service/infra0.etcd", (await ImportAsync(cluster))?.Topology.DataDir);
     }
 
     [Fact]
@@ -177,7 +177,7 @@ public sealed partial class ClusterImporterTests
         await using TestCluster cluster = await BuiltAsync(1);
         cluster.Host.Write("/etc/etcd.yml", $"""
             name: infra0
-            data-dir: {cluster.Topology.DataDirectory}
+            data-dir: {cluster.Topology.DataDir}
             listen-client-urls: https://10.0.0.6:2379
             client-transport-security:
               cert-file: /etc/kubernetes/pki/etcd/server.crt
@@ -303,7 +303,7 @@ public sealed partial class ClusterImporterTests
         EtcdTopology found = (await ImportAsync(cluster))!.Topology;
 
         Assert.NotNull(found.Members[0].UnknownSettings);
-        Assert.Equal((cluster.Member.Address, cluster.Topology.DataDirectory), (found.Members[0].Address, found.DataDirectory));
+        Assert.Equal((cluster.Member.Address, cluster.Topology.DataDir), (found.Members[0].Address, found.DataDir));
     }
 
     [Fact]
@@ -323,14 +323,14 @@ public sealed partial class ClusterImporterTests
     public async Task A_member_with_another_data_directory_than_most_is_the_only_one_with_unknown_settings()
     {
         await using TestCluster cluster = await BuiltAsync(3);
-        string directory = cluster.Topology.DataDirectory;
+        string directory = cluster.Topology.DataDir;
         string manifest = cluster["infra2"].Read(MemberSteps.ManifestPath);
         cluster["infra2"].Write(
             MemberSteps.ManifestPath, manifest.Replace($" path: {directory}\n", " path: /restored\n", StringComparison.Ordinal));
 
         EtcdTopology found = (await ImportAsync(cluster))!.Topology;
 
-        Assert.Equal(directory, found.DataDirectory);
+        Assert.Equal(directory, found.DataDir);
         Assert.Equal(["infra2"], found.Members.Where(member => member.UnknownSettings is not null).Select(member => member.Name));
     }
 
@@ -338,7 +338,7 @@ public sealed partial class ClusterImporterTests
     public async Task The_imported_data_directory_is_the_host_path_of_the_volume()
     {
         await using TestCluster cluster = await BuiltAsync(1);
-        string old = cluster.Topology.DataDirectory, restored = old + ".restored";
+        string old = cluster.Topology.DataDir, restored = old + ".restored";
         string manifest = cluster.Host.Read(MemberSteps.ManifestPath)
             .Replace($" path: {old}\n", $" path: {restored}\n", StringComparison.Ordinal);
         cluster.Host.Write(MemberSteps.ManifestPath, manifest, "600");
@@ -346,7 +346,7 @@ public sealed partial class ClusterImporterTests
         cluster.Host.Write(restored + "/member/wal/0.wal", "");
 
         Assert.Null(await cluster.TryPlanAsync());
-        Assert.Equal(restored, (await ImportAsync(cluster))?.Topology.DataDirectory);
+        Assert.Equal(restored, (await ImportAsync(cluster))?.Topology.DataDir);
     }
 
     [Theory]
@@ -356,7 +356,7 @@ public sealed partial class ClusterImporterTests
     public async Task The_data_directory_is_the_one_in_use_if_etcd_runs_from_a_copy_of_the_manifest(string text, string edit)
     {
         await using TestCluster cluster = await BuiltAsync(1);
-        string used = cluster.Topology.DataDirectory;
+        string used = cluster.Topology.DataDir;
         string manifest = cluster.Host.Read(MemberSteps.ManifestPath);
         cluster.StopEtcd("infra0");
         using HostProcess etcd = await StartOnDataAsync(cluster.Host, used, Flags(cluster, "infra0"));
@@ -366,7 +366,7 @@ public sealed partial class ClusterImporterTests
 
         EtcdTopology found = (await ImportAsync(cluster))!.Topology;
 
-        Assert.Equal((used, null), (found.DataDirectory, found.Members[0].UnknownSettings));
+        Assert.Equal((used, null), (found.DataDir, found.Members[0].UnknownSettings));
 
         string Filled(string pattern) => pattern.Replace("{0}", used, StringComparison.Ordinal);
     }
@@ -377,7 +377,7 @@ public sealed partial class ClusterImporterTests
     public async Task A_second_etcd_pod_on_the_node_is_not_taken_for_the_member(bool isMemberRunning)
     {
         await using TestCluster cluster = await BuiltAsync(1);
-        string directory = cluster.Topology.DataDirectory;
+        string directory = cluster.Topology.DataDir;
         string events = cluster.Host.Read(MemberSteps.ManifestPath)
             .Replace(":238", ":248", StringComparison.Ordinal).Replace(":2379", ":2479", StringComparison.Ordinal)
             .Replace(directory, directory + "-events", StringComparison.Ordinal)

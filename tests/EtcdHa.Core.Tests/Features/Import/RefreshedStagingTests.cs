@@ -40,7 +40,7 @@ public sealed class RefreshedStagingTests : IDisposable
     [Fact]
     public async Task An_unreachable_member_keeps_its_staged_keys_although_only_an_old_etcd_accepts_its_certificate()
     {
-        EtcdTopology topology = Topology with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
+        EtcdTopology topology = Topology with { EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
         StagingFolder own = new(_files["own"]);
         EtcdMember member = topology.Members[0];
         await own.Ca.EnsureAsync(topology, Make.Now, Token);

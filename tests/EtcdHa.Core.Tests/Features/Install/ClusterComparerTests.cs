@@ -33,14 +33,14 @@ public sealed class ClusterComparerTests
         TestHost.Run("chmod", "644", cluster.Host["/etc/kubernetes/pki/etcd/server.key"]);
         TestHost.Run("chown", "1000:1000", cluster.Host["/etc/kubernetes/pki/etcd/ca.crt"]);
         File.Delete(cluster.Host["/etc/kubernetes/pki/etcd/peer.crt"]);
-        TestHost.Run("chmod", "755", cluster.Host[cluster.Topology.DataDirectory]);
+        TestHost.Run("chmod", "755", cluster.Host[cluster.Topology.DataDir]);
 
         IReadOnlyList<string> rows = await CompareAsync(cluster);
 
         Assert.Contains("Mode /etc/kubernetes/pki/etcd/server.key: 0644, expected 0600", rows);
         Assert.Contains("Owner /etc/kubernetes/pki/etcd/ca.crt: ubuntu:ubuntu, expected root:root", rows);
         Assert.Contains("File /etc/kubernetes/pki/etcd/peer.crt: missing, expected a file", rows);
-        Assert.Contains($"Mode {cluster.Topology.DataDirectory}: 0755, expected 0700", rows);
+        Assert.Contains($"Mode {cluster.Topology.DataDir}: 0755, expected 0700", rows);
     }
 
     [Fact]
@@ -241,7 +241,7 @@ public sealed class ClusterComparerTests
     private static async Task<TestCluster> BuiltAsync(TimeSpan? validity = null)
     {
         TestCluster cluster = await TestCluster.CreateAsync();
-        cluster.Topology = cluster.Topology with { CertificateValidity = validity ?? cluster.Topology.CertificateValidity };
+        cluster.Topology = cluster.Topology with { CertificateValidityPeriod = validity ?? cluster.Topology.CertificateValidityPeriod };
         cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
         TopologyStore.RequireToken(cluster.Topology);
         return cluster;

@@ -121,9 +121,10 @@ public sealed class InstallPlannerTests
         EtcdKeyAlgorithm algorithm, string? san)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
-        cluster.Topology = cluster.Topology with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256, ServerCertSans = ["etcd.example.org"] };
+        cluster.Topology =
+            cluster.Topology with { EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256, ServerCertSans = ["etcd.example.org"] };
         await TakeSingleStepsAsync(cluster);
-        EtcdTopology edited = cluster.Topology with { KeyAlgorithm = algorithm, ServerCertSans = san is null ? [] : [san] };
+        EtcdTopology edited = cluster.Topology with { EncryptionAlgorithm = algorithm, ServerCertSans = san is null ? [] : [san] };
         await Plan().ApplyAsync(isCertificate: false, DateTimeOffset.UtcNow, _ => { }, TestContext.Current.CancellationToken);
 
         Assert.Contains(Plan().Steps, step => step.IsCertificate);

@@ -62,7 +62,7 @@ public sealed class PlanDriftTests
             Topology = Now.Topology with
             {
                 ImageRepository = "evil.example",
-                DataDirectory = "/data",
+                DataDir = "/data",
                 ExtraArgs = [new("quota-backend-bytes=1")],
                 Members = [new("infra0", "10.0.0.6") { ExtraArgs = [new("log-level=debug")] }],
                 Kubelet = new() { ContainerRuntimeEndpoint = "unix:///evil.sock" },

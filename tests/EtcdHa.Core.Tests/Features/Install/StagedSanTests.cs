@@ -13,7 +13,7 @@ public sealed class StagedSanTests
     public async Task A_removed_SAN_leaves_the_certificate_even_if_the_topology_was_staged_first(bool isStagedFirst)
     {
         using var folder = new TemporaryFolder();
-        EtcdTopology without = Samples.Guide() with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
+        EtcdTopology without = Samples.Guide() with { EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
         StagedPlan first = Inspect(without with { ServerCertSans = ["old.example"] });
         await first.ApplyAsync(isCertificate: false, DateTimeOffset.UtcNow, _ => { }, TestContext.Current.CancellationToken);
         await first.ApplyAsync(isCertificate: true, DateTimeOffset.UtcNow, _ => { }, TestContext.Current.CancellationToken);
@@ -35,7 +35,7 @@ public sealed class StagedSanTests
     {
         using var folder = new TemporaryFolder();
         string staging = folder["staging"];
-        EtcdTopology topology = Samples.Guide() with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
+        EtcdTopology topology = Samples.Guide() with { EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
         await StagedPlan.Inspect(topology with { PeerCertSans = ["10.9.9.9"] }, topology.Members, staging, DateTimeOffset.UtcNow, null)
             .ApplyAsync(isCertificate: true, DateTimeOffset.UtcNow, _ => { }, TestContext.Current.CancellationToken);
         TopologyStore.WriteStaged(topology, staging);

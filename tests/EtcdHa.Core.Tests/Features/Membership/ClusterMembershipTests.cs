@@ -96,7 +96,7 @@ public sealed class ClusterMembershipTests
     {
         cluster.Host.Unit();
         cluster.Host.Write(MemberSteps.ManifestPath, "manifest");
-        string wal = cluster.Topology.DataDirectory + "/member/wal/0.wal";
+        string wal = cluster.Topology.DataDir + "/member/wal/0.wal";
         cluster.Host.Write(wal, "");
         await File.WriteAllBytesAsync(cluster.Host[wal], WalBytes.Head);
         return wal;

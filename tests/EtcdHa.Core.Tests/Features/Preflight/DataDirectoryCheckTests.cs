@@ -32,7 +32,7 @@ public sealed class DataDirectoryCheckTests
             Judge(Member, t => t with { InitialClusterToken = "next" }, isBuilt: true));
         Assert.Equal(
             (EtcdCheckSeverity.Error, EtcdDataOwner.Unknown),
-            Judge(Member, t => t with { InitialClusterToken = null, IsTokenGenerated = true }));
+            Judge(Member, t => t with { InitialClusterToken = null, InitialClusterTokenGenerated = true }));
         Assert.Equal(
             (EtcdCheckSeverity.Warning, EtcdDataOwner.ThisCluster), Judge(Member, t => t with { Members = [t.Members[1], t.Members[0]] }));
     }

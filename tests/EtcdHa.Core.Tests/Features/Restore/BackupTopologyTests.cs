@@ -18,20 +18,21 @@ public sealed class BackupTopologyTests
     private static readonly Dictionary<Type, string> Taken = new()
     {
         [typeof(EtcdTopology)] = "Name Members KubernetesVersion KubeadmApiVersion ImageRepository ImageTag ImageName ImageDigest "
-            + "DataDirectory CertificatesDirectory ClientPort PeerPort MetricsPort KeyAlgorithm CertificateValidity CaCertificateValidity "
-            + "Kubelet ThroughSsh HealthCheckTimeout ExtraArgs ExtraEnvs OmittedArgs Patches CisHardening ManagedBy Unmanaged "
-            + "ServerCertSans PeerCertSans InitialClusterToken IsTokenGenerated ClusterId ClusterUid IsMemberListGuessed Ssh ControlPlane "
-            + "ControlPlaneCertificatesDirectory BackupSchedule",
-        [typeof(EtcdMember)] = "Name Address DnsName SshTarget ClientPort PeerPort MetricsPort ServerCertSans PeerCertSans ExtraArgs "
-            + "ExtraEnvs OmittedArgs Patches Kubelet UnknownSettings",
-        [typeof(EtcdSshSettings)] = "UserName Port",
-        [typeof(EtcdSshTarget)] = "HostName UserName Port",
+            + "DataDir CertificatesDir ClientPort PeerPort MetricsPort EncryptionAlgorithm CertificateValidityPeriod "
+            + "CaCertificateValidityPeriod "
+            + "Kubelet ThroughSsh HealthCheckTimeout ExtraArgs ExtraEnvs OmitArgs Patches CisHardening ManagedBy Unmanaged "
+            + "ServerCertSans PeerCertSans InitialClusterToken InitialClusterTokenGenerated ClusterId ClusterUid MemberListGuessed Ssh "
+            + "ControlPlane ControlPlaneCertificatesDir BackupSchedule",
+        [typeof(EtcdMember)] = "Name Address DnsName Ssh ClientPort PeerPort MetricsPort ServerCertSans PeerCertSans ExtraArgs "
+            + "ExtraEnvs OmitArgs Patches Kubelet UnknownSettings",
+        [typeof(EtcdSshSettings)] = "User Port",
+        [typeof(EtcdSshTarget)] = "Host User Port",
         [typeof(EtcdKubeletOptions)] = "DropInPath ConfigPath Generation CgroupDriver ContainerRuntimeEndpoint Settings",
         [typeof(EtcdBackupScheduleSettings)] = "Interval TimeOfDay KeepLast KeepDaily KeepWeekly Copy",
         [typeof(EtcdBackupCopySettings)] = "Command CredentialsFile Timeout EncryptionCertificate",
         [typeof(EtcdNameValue)] = "Name Value",
         [typeof(EtcdEnvironmentVariable)] = "Name Value FieldPath",
-        [typeof(EtcdPatch)] = "Type Content",
+        [typeof(EtcdPatch)] = "Type Patch",
     };
 
     private static readonly Dictionary<Type, string> LeftOut = new()
@@ -134,8 +135,8 @@ public sealed class BackupTopologyTests
             members: [{name: a, address: 10.0.0.6, ssh: {{Target}}}]
             """);
 
-        Assert.Equal(new EtcdSshSettings { UserName = "ubuntu", Port = 2222 }, taken.Ssh);
-        Assert.Equal([new("u@h:2"), new EtcdSshTarget("u@h:2")], [taken.Members[0].SshTarget!, .. taken.ControlPlane!]);
+        Assert.Equal(new EtcdSshSettings { User = "ubuntu", Port = 2222 }, taken.Ssh);
+        Assert.Equal([new("u@h:2"), new EtcdSshTarget("u@h:2")], [taken.Members[0].Ssh!, .. taken.ControlPlane!]);
         Assert.Equal(EtcdTopology.NoCaKeyHost, taken.CaKeyHost);
     }
 

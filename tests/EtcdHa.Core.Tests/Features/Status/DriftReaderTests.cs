@@ -50,7 +50,7 @@ public sealed class DriftReaderTests
         Wording.Mentions(Html(facts), "CN=infra0", "issued by CN=etcd-ca", "active (running)");
         foreach (string path in (string[])
         [
-            cluster.Topology.DataDirectory, MemberSteps.ManifestPath, Pki + "etcd/ca.key", "/etc/kubernetes/kubelet-etcd.yaml", DropIn,
+            cluster.Topology.DataDir, MemberSteps.ManifestPath, Pki + "etcd/ca.key", "/etc/kubernetes/kubelet-etcd.yaml", DropIn,
         ])
         {
             Assert.Contains(host.FileChecks, f => f.Path == path);

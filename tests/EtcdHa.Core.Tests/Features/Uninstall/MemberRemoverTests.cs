@@ -19,7 +19,7 @@ public sealed class MemberRemoverTests
 
     // A unique data directory and unusual ports. With the defaults, another test's etcd would count as this member's.
     private readonly EtcdTopology _topology =
-        Samples.Guide() with { DataDirectory = $"/var/lib/etcd-{Guid.NewGuid():N}", ClientPort = 1379, PeerPort = 1380 };
+        Samples.Guide() with { DataDir = $"/var/lib/etcd-{Guid.NewGuid():N}", ClientPort = 1379, PeerPort = 1380 };
 
     private EtcdMember Member => _topology.Members[0];
 
@@ -46,7 +46,7 @@ public sealed class MemberRemoverTests
         Assert.Contains("daemon-reload", host.SystemctlCalls);
         Assert.Empty(Directory.GetFileSystemEntries(host["/etc/kubernetes/manifests"]));
         Assert.False(Directory.Exists(host["/etc/kubernetes/pki"]));
-        Assert.Empty(Directory.GetFileSystemEntries(host[_topology.DataDirectory]));
+        Assert.Empty(Directory.GetFileSystemEntries(host[_topology.DataDir]));
         Assert.Equal(contents, Contents(host));
         string pki = Assert.Single(Directory.GetDirectories(host["/etc/kubernetes"], "pki.*"));
         Assert.Equal("0:0 700 directory", host.Stat("/etc/kubernetes/" + Path.GetFileName(pki)));
@@ -135,19 +135,19 @@ public sealed class MemberRemoverTests
         Wording.Mentions(error.Message, "kubelet", "inactive (dead)");
         Assert.Equal("manifest", host.Read(Manifest));
         Assert.True(File.Exists(host["/etc/kubernetes/pki/etcd/server.key"]));
-        Assert.True(File.Exists(host[_topology.DataDirectory + "/member/wal/0.wal"]));
+        Assert.True(File.Exists(host[_topology.DataDir + "/member/wal/0.wal"]));
         etcd.Kill();
 
         EtcdMemberRemoval removal = await RemoveAsync(host);
         Assert.Equal((false, EtcdChange.MovedAside), (removal.WasRunning, removal.Status));
-        Assert.False(File.Exists(host[_topology.DataDirectory + "/member/wal/0.wal"]));
+        Assert.False(File.Exists(host[_topology.DataDir + "/member/wal/0.wal"]));
     }
 
     [Fact]
     public async Task A_locked_database_counts_as_in_use_whatever_the_process_name()
     {
         await using TestHost host = await BuiltAsync();
-        using HostProcess holder = await host.LockAsync(_topology.DataDirectory + "/member/snap/db");
+        using HostProcess holder = await host.LockAsync(_topology.DataDir + "/member/snap/db");
 
         Assert.Equal(
             "EtcdStopTimeout", (await Assert.ThrowsAsync<EtcdHostException>(() => RemoveAsync(host, TimeSpan.FromSeconds(1)))).ErrorId);
@@ -157,11 +157,11 @@ public sealed class MemberRemoverTests
     public async Task Data_on_its_own_file_system_is_moved_aside_within_that_file_system()
     {
         await using TestHost host = await BuiltAsync();
-        host.Around($"mount --bind {_topology.DataDirectory} {_topology.DataDirectory}");
+        host.Around($"mount --bind {_topology.DataDir} {_topology.DataDir}");
 
         await RemoveAsync(host);
 
-        string aside = Assert.Single(Directory.GetFileSystemEntries(host[_topology.DataDirectory]));
+        string aside = Assert.Single(Directory.GetFileSystemEntries(host[_topology.DataDir]));
         Assert.Matches(@"/member\.20\d{6}T\d{6}Z$", aside);
         Assert.Equal("data", await File.ReadAllTextAsync(aside + "/wal/0.wal", TestContext.Current.CancellationToken));
     }
@@ -185,8 +185,8 @@ public sealed class MemberRemoverTests
             host.Write("/etc/kubernetes/pki/" + file, file);
         }
 
-        host.Write(_topology.DataDirectory + "/member/wal/0.wal", "data");
-        host.Write(_topology.DataDirectory + "/member/snap/db", "db");
+        host.Write(_topology.DataDir + "/member/wal/0.wal", "data");
+        host.Write(_topology.DataDir + "/member/snap/db", "db");
         return host;
     }
 
@@ -195,7 +195,7 @@ public sealed class MemberRemoverTests
     {
         string program = Path.Combine(host.Root, "etcd");
         host.Write(program, $"#!/bin/sh\nwhile {(endsWithManifest ? $"[ -e {host[Manifest]} ]" : "true")}; do sleep 0.2; done\n", "700");
-        return host.Start(program, "--data-dir=" + _topology.DataDirectory, "--name=infra0");
+        return host.Start(program, "--data-dir=" + _topology.DataDir, "--name=infra0");
     }
 
     private static string[] Contents(TestHost host) =>

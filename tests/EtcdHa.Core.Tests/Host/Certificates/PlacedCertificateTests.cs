@@ -27,7 +27,7 @@ public sealed class PlacedCertificateTests
     [Fact]
     public void A_copied_folder_whose_certificates_are_as_old_as_the_CA_is_superseded_after_the_validity_was_shortened()
     {
-        EtcdTopology topology = Make.Topology() with { CertificateValidity = TimeSpan.FromDays(90) };
+        EtcdTopology topology = Make.Topology() with { CertificateValidityPeriod = TimeSpan.FromDays(90) };
         PlacedCertificate copied = Issue(topology.KubernetesVersion, day: 0) with { WrittenAt = Now };
 
         Assert.True(Issue(topology.KubernetesVersion, day: 20).Supersedes(copied, CaFile, topology, Now));

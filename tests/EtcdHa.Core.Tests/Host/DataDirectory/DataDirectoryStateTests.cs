@@ -52,7 +52,7 @@ public sealed class DataDirectoryStateTests
         host.Write("/var/lib/fast disk/0000000000000000-0000000000000000.wal", "");
         File.WriteAllBytes(host["/var/lib/fast disk/0000000000000000-0000000000000000.wal"], WalBytes.Head);
         EtcdTopology topology =
-            Samples.Guide() with { DataDirectory = "/var/lib/a place/etcd", ExtraArgs = [new("wal-dir", "/var/lib/slow disk")] };
+            Samples.Guide() with { DataDir = "/var/lib/a place/etcd", ExtraArgs = [new("wal-dir", "/var/lib/slow disk")] };
         Assert.Equal(
             WalBytes.Ids,
             (await ObserveAsync(

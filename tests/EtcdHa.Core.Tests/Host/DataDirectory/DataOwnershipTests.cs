@@ -68,7 +68,7 @@ public sealed class DataOwnershipTests
     [Fact]
     public void An_unknown_owner_is_reported_with_the_reason()
     {
-        Wording.Approve(Unknown(Cluster with { InitialClusterToken = null, IsTokenGenerated = true }, DataOnHost));
+        Wording.Approve(Unknown(Cluster with { InitialClusterToken = null, InitialClusterTokenGenerated = true }, DataOnHost));
         Wording.Approve(Unknown(Cluster, DataOnHost with { Metadata = null }));
         Wording.Approve(Unknown(Cluster, DataOnHost with { Metadata = null, WrittenAt = null }));
 

@@ -14,7 +14,7 @@ public sealed class StaleDataTests
     private static readonly string Data = $"/var/lib/etcd-{Guid.NewGuid():N}";
 
     // The WAL in WalBytes belongs to infra0 of the kubeadm guide's cluster with this token.
-    private static readonly EtcdTopology Own = Samples.Guide() with { InitialClusterToken = WalBytes.Token, DataDirectory = Data };
+    private static readonly EtcdTopology Own = Samples.Guide() with { InitialClusterToken = WalBytes.Token, DataDir = Data };
     private static readonly EtcdTopology Another = Own with { InitialClusterToken = "another" };
 
     [Fact]

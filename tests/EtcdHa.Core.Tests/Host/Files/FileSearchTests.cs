@@ -57,7 +57,7 @@ public sealed class FileSearchTests
         await using TestHost host = await CreateAsync(
             ("/tmp/10.0.0.6/kubeadmcfg.yaml", Config, change), ("/tmp/saved/etcd.yaml", Manifest, change),
             ("/tmp/etcd-old/snap/db", "db", change));
-        EtcdTopology topology = Samples.Guide() with { DataDirectory = "/tmp/etcd" };
+        EtcdTopology topology = Samples.Guide() with { DataDir = "/tmp/etcd" };
 
         IReadOnlyList<KubeadmFile> configs = await host.Session.QueryAsync(KubeadmFile.Query, Token);
         MovedManifest? manifest = await host.Session.QueryAsync(MovedManifest.Query, Token);

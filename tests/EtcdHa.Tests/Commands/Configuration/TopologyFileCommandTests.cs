@@ -85,7 +85,7 @@ public sealed class TopologyFileCommandTests : CommandTest
         Assert.Equal(
             "operator@b",
             Assert.Single(
-                One<EtcdTopology>("Import-EtcdTopology ./etcd.yaml -WarningAction SilentlyContinue").Members[0].SshTarget!.JumpHost!)
+                One<EtcdTopology>("Import-EtcdTopology ./etcd.yaml -WarningAction SilentlyContinue").Members[0].Ssh!.JumpHost!)
                 .ToString());
     }
 

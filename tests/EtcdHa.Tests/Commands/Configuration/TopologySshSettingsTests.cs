@@ -22,7 +22,7 @@ public sealed class TopologySshSettingsTests : CommandTest
                 ConnectTimeout = '10s'; CommandTimeout = '2m'; SudoMode = 'None'; AllowWeakAlgorithms = $true }
             """).Ssh;
 
-        Assert.Equal("ada", ssh.UserName);
+        Assert.Equal("ada", ssh.User);
         Assert.Equal([Folder["key-cert.pub"]], ssh.CertificateFile!);
         Assert.True(ssh.IdentitiesOnly);
         Assert.Equal("none", ssh.IdentityAgent);

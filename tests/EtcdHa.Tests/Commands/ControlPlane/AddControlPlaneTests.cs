@@ -2,7 +2,7 @@ namespace EtcdHa.Tests.Commands;
 
 public sealed class AddControlPlaneTests : CommandTest
 {
-    private const string Listed = "(Import-EtcdTopology ./etcd.yaml).ControlPlane.HostName";
+    private const string Listed = "(Import-EtcdTopology ./etcd.yaml).ControlPlane.Host";
 
     public AddControlPlaneTests() => Run($"{WithoutSsh} | Export-EtcdTopology ./etcd.yaml");
 
@@ -23,7 +23,7 @@ public sealed class AddControlPlaneTests : CommandTest
 
         Run("Import-EtcdCluster ./etcd.yaml -AddControlPlane 10.0.0.10");
 
-        Assert.Equal(["10.0.0.10"], All<string>("(Import-EtcdTopology ./etcd-staging/topology.yaml).ControlPlane.HostName"));
+        Assert.Equal(["10.0.0.10"], All<string>("(Import-EtcdTopology ./etcd-staging/topology.yaml).ControlPlane.Host"));
     }
 
     [Fact]

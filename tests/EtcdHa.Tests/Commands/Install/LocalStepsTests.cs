@@ -44,7 +44,7 @@ public sealed class LocalStepsTests : CommandTest
         EtcdMember member = One<EtcdMember>(
             "[pscustomobject] @{ Name = 'infra0'; Address = '10.0.0.6'; SshTarget = ''; ClientPort = ''; PeerPort = ' '; MetricsPort = ''; "
             + "ServerCertSan = ''; PeerCertSan = '' } | New-EtcdMember");
-        Assert.Null(member.SshTarget);
+        Assert.Null(member.Ssh);
         Assert.Null(member.ClientPort);
         Assert.Null(member.PeerPort);
         Assert.Null(member.MetricsPort);
@@ -58,7 +58,7 @@ public sealed class LocalStepsTests : CommandTest
         EtcdMember member = One<EtcdMember>(
             "[pscustomobject] @{ Name = 'infra0'; IPAddress = '10.0.0.6'; SshTarget = 'ubuntu@gate:2222'; ClientPort = '12379'; "
             + "ServerCertSan = 'a.example.com' } | New-EtcdMember");
-        Assert.Equal("ubuntu@gate:2222", member.SshTarget!.ToString());
+        Assert.Equal("ubuntu@gate:2222", member.Ssh!.ToString());
         Assert.Equal(12379, member.ClientPort);
         Assert.Equal(["a.example.com"], member.ServerCertSans);
     }

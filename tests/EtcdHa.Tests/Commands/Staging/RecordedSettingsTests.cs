@@ -27,7 +27,7 @@ public sealed class RecordedSettingsTests : CommandTest
 
         Assert.Equal(["ubuntu@192.0.2.10", "cp2"], topology.ControlPlane!.Select(h => h.ToString()));
         Assert.Equal([Folder["key"]], topology.ControlPlane![1].IdentityFile);
-        Assert.Equal("/etc/pki", topology.ControlPlaneCertificatesDirectory);
+        Assert.Equal("/etc/pki", topology.ControlPlaneCertificatesDir);
         Assert.Equal(new EtcdBackupScheduleSettings { Interval = TimeSpan.FromMinutes(30), KeepLast = 8 }, topology.BackupSchedule);
     }
 
@@ -40,7 +40,7 @@ public sealed class RecordedSettingsTests : CommandTest
 
         EtcdTopology used = One<EtcdKubeadmConfig>("$held | New-EtcdKubeadmConfig").Topology;
 
-        Assert.Equal(["cp1", "cp2"], used.ControlPlane!.Select(h => h.HostName));
+        Assert.Equal(["cp1", "cp2"], used.ControlPlane!.Select(h => h.Host));
         Assert.Null(used.BackupSchedule);
     }
 
@@ -55,7 +55,7 @@ public sealed class RecordedSettingsTests : CommandTest
 
         EtcdTopology used = All<EtcdKubeadmConfig>($"{Topology} -ControlPlane cp2 | New-EtcdKubeadmConfig")[0].Topology;
 
-        Assert.Equal(["cp1", "cp2"], used.ControlPlane!.Select(h => h.HostName));
+        Assert.Equal(["cp1", "cp2"], used.ControlPlane!.Select(h => h.Host));
         Assert.Equal(3, used.BackupSchedule?.KeepLast);
     }
 

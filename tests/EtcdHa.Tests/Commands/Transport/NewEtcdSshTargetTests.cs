@@ -27,7 +27,7 @@ public sealed class NewEtcdSshTargetTests : IDisposable
     public void Settings_that_are_not_given_stay_null()
     {
         EtcdSshTarget target = One("New-EtcdSshTarget h");
-        Assert.Null(target.UserName);
+        Assert.Null(target.User);
         Assert.Null(target.IdentityFile);
         Assert.Null(target.HostKeyPolicy);
         Assert.Null(target.ConnectTimeout);

@@ -10,7 +10,7 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
     public void The_hash_check_distinguishes_a_snapshot_of_this_cluster_from_that_of_another()
     {
         using var folder = new TemporaryFolder();
-        string saved = $"{Cluster.Topology.DataDirectory}/saved.db";
+        string saved = $"{Cluster.Topology.DataDir}/saved.db";
         RunEtcdctl("put snapshot 1");
         RunEtcdctl($"snapshot save {saved}");
         File.WriteAllBytes(folder["own.db"], Convert.FromBase64String(Hosts[0].Root($"base64 -w0 {saved}; rm {saved}")));

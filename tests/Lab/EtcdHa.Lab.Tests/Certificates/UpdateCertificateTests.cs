@@ -16,7 +16,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     public async Task All_certificates_are_renewed_with_a_new_key_algorithm_and_SAN_and_no_write_fails()
     {
         string[] processes = Processes();
-        string own = Run<string>("$topology.KeyAlgorithm.ToString()").Single();
+        string own = Run<string>("$topology.EncryptionAlgorithm.ToString()").Single();
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         Renew("");

@@ -35,7 +35,7 @@ public sealed class HostIdentityTests(OwnClusters clusters)
 
         // An SSH target that leads to another member of the same cluster.
         Assert.Equal("HostIdentityMismatch", folder.ErrorOf(
-            $"$t = T; $t.Members[0].SshTarget = '[{LabEnvironment.Hosts6()[2].Address}]'; $t | Stop-EtcdMember -Member infra0"));
+            $"$t = T; $t.Members[0].Ssh = '[{LabEnvironment.Hosts6()[2].Address}]'; $t | Stop-EtcdMember -Member infra0"));
     }
 
     [LabFact]

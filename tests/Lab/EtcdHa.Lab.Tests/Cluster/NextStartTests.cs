@@ -57,7 +57,7 @@ public sealed class NextStartTests : IDisposable
         host.Settle();
         _session.Set("staging", _staging + "-imported");
         _session.Run("$topology = $topology | Import-EtcdCluster -StagingPath $staging").RequireNoErrors();
-        Assert.Equal(Restored, Topology.DataDirectory);
+        Assert.Equal(Restored, Topology.DataDir);
         Succeed("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss -HealthTimeout 15");
         Assert.Equal("restore", RunEtcdctl(host, "get after --print-value-only"));
 

@@ -30,7 +30,7 @@ public sealed class ReinstalledHostTests(OwnClusters clusters)
 
         for (int round = 0; round < 4; round++)
         {
-            Assert.Equal(2, Status(folder).Quorum.Serving);
+            Assert.Equal(2, Status(folder).Quorum.Healthy);
             Assert.True(folder.Succeed("(T | Backup-EtcdCluster ./backups).ClusterId -eq (T).ClusterId").As<bool>().Single());
         }
 
@@ -50,7 +50,7 @@ public sealed class ReinstalledHostTests(OwnClusters clusters)
         Assert.Equal(EtcdClusterState.Unknown, status.State);
         folder.Succeed(Assert.Single(status.NextSteps, step => step.Kind == EtcdActionKind.Refresh).Command);
         Assert.Single(status.NextSteps);
-        Assert.Equal(3, Status(folder).Quorum.Serving);
+        Assert.Equal(3, Status(folder).Quorum.Healthy);
     }
 
     private static EtcdClusterStatus Status(OperatorFolder folder)

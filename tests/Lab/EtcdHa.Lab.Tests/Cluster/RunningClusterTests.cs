@@ -65,7 +65,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         EtcdTopology topology = Cluster.Topology;
         foreach ((EtcdTopology changed, string refusal) in ((EtcdTopology, string)[])
             [
-                (topology with { DataDirectory = "/var/lib/etcd-other" }, "DataDirectoryMismatch,"),
+                (topology with { DataDir = "/var/lib/etcd-other" }, "DataDirectoryMismatch,"),
                 (topology with { PeerPort = 2390 }, "LocalStateStale,"),
                 (topology with { ExtraArgs = [new EtcdNameValue("wal-dir", "/var/lib/etcd/log")] }, "MemberIdentityConflict,"),
             ])
@@ -148,7 +148,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         {
             EtcdQuorum seen =
                 Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
-            Assert.Equal((3, 3, 2, 1), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
+            Assert.Equal((3, 3, 2, 1), (seen.Voters, seen.Healthy, seen.Quorum, seen.FaultTolerance));
         }
 
         using (Faults.WithoutSsh(Hosts[2]))
@@ -156,7 +156,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         {
             EtcdQuorum seen =
                 Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
-            Assert.Equal((2, 1, true), (seen.Serving, seen.Unknown, seen.HasQuorum));
+            Assert.Equal((2, 1, true), (seen.Healthy, seen.Unknown, seen.HasQuorum));
             RequireRefused("Clear-EtcdHost -Member infra0", "RemovalBreaksQuorum");
         }
     }
@@ -197,7 +197,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
             await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
             EtcdQuorum seen =
                 Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
-            Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
+            Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Healthy, seen.Quorum, seen.FaultTolerance));
             RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumAtRisk");
             RequireRefused("Clear-EtcdHost -Member infra1", "RemovalBreaksQuorum");
             RequireNoDisruption(observer);

@@ -276,7 +276,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         folder.Succeed("T | Import-EtcdCluster -Refresh");
         Assert.Equal(["10.0.0.6", "10.0.0.7"], ControlPlane());
 
-        string[] ControlPlane() => [.. folder.Succeed("(T).ControlPlane.HostName | Sort-Object").As<string>()];
+        string[] ControlPlane() => [.. folder.Succeed("(T).ControlPlane.Host | Sort-Object").As<string>()];
     }
 
     [LabFact]

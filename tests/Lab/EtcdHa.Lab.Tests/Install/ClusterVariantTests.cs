@@ -81,7 +81,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
 
         EtcdQuorum seen = session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum")
             .RequireNoErrors().As<EtcdQuorum>().Single();
-        Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
+        Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Healthy, seen.Quorum, seen.FaultTolerance));
         foreach ((string command, string errorId) in (ReadOnlySpan<(string, string)>)
         [
             ("Restart-EtcdMember -HealthTimeout 2", "QuorumAtRisk"), ("Clear-EtcdHost", "RemovalBreaksQuorum"),
@@ -118,7 +118,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
             Assert.Contains($"kubeadm.k8s.io/{api}\"", host.Root("cat /home/ubuntu/kubeadmcfg.yaml"), StringComparison.Ordinal);
             Assert.Contains(
                 $"Public Key Algorithm: {keyAlgorithm}\n",
-                host.Root($"openssl x509 -noout -text -in {built.Topology.CertificatesDirectory}/etcd/server.crt"),
+                host.Root($"openssl x509 -noout -text -in {built.Topology.CertificatesDir}/etcd/server.crt"),
                 StringComparison.Ordinal);
             Assert.Contains($" {manifestLine}\n", host.Root("cat /etc/kubernetes/manifests/etcd.yaml"), StringComparison.Ordinal);
             host.Root("podman healthcheck run etcd-etcd");

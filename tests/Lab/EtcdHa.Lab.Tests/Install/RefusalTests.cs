@@ -78,7 +78,7 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
     // Sets $other to the cluster's topology, with another SSH target for infra1.
     private void Use(EtcdSshTarget target)
     {
-        EtcdMember[] members = [.. Cluster.Topology.Members.Select(m => m.Name == Host.Name ? m with { SshTarget = target } : m)];
+        EtcdMember[] members = [.. Cluster.Topology.Members.Select(m => m.Name == Host.Name ? m with { Ssh = target } : m)];
         Session.Set("other", Cluster.Topology with { Members = members });
     }
 

@@ -11,7 +11,7 @@ internal static class Etcdctl
     /// <summary>Runs a command such as <c>member list</c> in the member's container, and returns its output.</summary>
     public static string Run(LabHost host, EtcdTopology topology, string endpoint, string command)
     {
-        string pki = topology.CertificatesDirectory + "/etcd";
+        string pki = topology.CertificatesDir + "/etcd";
         return host.Root($"podman exec etcd-etcd etcdctl --cacert={pki}/ca.crt --cert={pki}/healthcheck-client.crt"
             + $" --key={pki}/healthcheck-client.key --endpoints='{endpoint}' {command}");
     }

@@ -38,7 +38,7 @@ public abstract class StopTest(LabCluster cluster) : LabTest(cluster)
     private protected void Use(EtcdSshTarget target)
     {
         EtcdMember[] members = [.. Cluster.Topology.Members.Select(
-            m => m.Name == Host.Name ? m with { SshTarget = target with { ConnectTimeout = TimeSpan.FromMinutes(10) } } : m)];
+            m => m.Name == Host.Name ? m with { Ssh = target with { ConnectTimeout = TimeSpan.FromMinutes(10) } } : m)];
         Session.Set("other", Cluster.Topology with { Members = members });
     }
 }

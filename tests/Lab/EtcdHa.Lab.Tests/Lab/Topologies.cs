@@ -10,7 +10,7 @@ internal static class Topologies
         Members =
         [
             .. topology.Members.Select(member => hosts.Any(host => host.Address == member.Address)
-                ? member with { SshTarget = new EtcdSshTarget(member.Address, 22, "ubuntu") { ConnectTimeout = TimeSpan.FromSeconds(1) } }
+                ? member with { Ssh = new EtcdSshTarget(member.Address, 22, "ubuntu") { ConnectTimeout = TimeSpan.FromSeconds(1) } }
                 : member),
         ],
     };

@@ -31,7 +31,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
         EtcdMembershipChange left =
             Assert.Single(Run<EtcdMembershipChange>($"$topology | {removes} -StagingPath $staging -Confirm:$false"));
 
-        Assert.Equal((EtcdMembershipStatus.Removed, 3, 3), (left.Status, left.Voters, left.Serving));
+        Assert.Equal((EtcdMembershipStatus.Removed, 3, 3), (left.Status, left.Voters, left.Healthy));
         Assert.Equal(Hosts.Select(h => h.Name), Members().Select(m => m.Name));
         Assert.Equal("MemberIdNotFound", Refusal(removes));
         Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());

@@ -62,7 +62,7 @@ public sealed class MembershipTests(OwnClusters clusters)
             session.Set("new", $"{host.Name}={host.Address}");
             EtcdMembershipChange joined = Change(session, "Add-EtcdMember $new");
             Assert.Equal((EtcdMembershipStatus.Joined, host.Name), (joined.Status, joined.Member.Name));
-            Assert.Equal(joined.Voters, joined.Serving);
+            Assert.Equal(joined.Voters, joined.Healthy);
         }
 
         foreach (LabHost host in new[] { hosts[4], hosts[1] })
@@ -106,7 +106,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Empty(session.Run("$topology | Repair-EtcdMember -Member infra2 -StagingPath $staging -WhatIf").RequireNoErrors().Output);
         Assert.Equal(old, Id(session, "infra2"));
         EtcdMembershipChange replaced = Change(session, "Repair-EtcdMember -Member infra2");
-        Assert.Equal((EtcdMembershipStatus.Replaced, 3, 3), (replaced.Status, replaced.Voters, replaced.Serving));
+        Assert.Equal((EtcdMembershipStatus.Replaced, 3, 3), (replaced.Status, replaced.Voters, replaced.Healthy));
         Assert.NotEqual(old, replaced.MemberId);
         Assert.Single(Directory.GetFiles(staging, "snapshot-*.db"));
 
@@ -115,7 +115,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member remove " + replaced.MemberId);
         Assert.Equal(EtcdMemberState.Removed, State(session, "infra2"));
         Assert.Equal("MemberNotStartable", Refusal(session, "Start-EtcdMember -Member infra2"));
-        Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Serving);
+        Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Healthy);
 
         Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
@@ -145,11 +145,11 @@ public sealed class MembershipTests(OwnClusters clusters)
             hosts[1].Address, Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member list"), StringComparison.Ordinal);
         RequireWhatIf(session, $"Set-EtcdMember -Member infra1 -Address {Address}", "update-peer-url", hosts);
         EtcdMembershipChange moved = Change(session, $"Set-EtcdMember -Member infra1 -Address {Address}");
-        Assert.Equal((EtcdMembershipStatus.Moved, id, 3), (moved.Status, moved.MemberId, moved.Serving));
+        Assert.Equal((EtcdMembershipStatus.Moved, id, 3), (moved.Status, moved.MemberId, moved.Healthy));
         Assert.Empty(hosts[1].Root($"ss -ltn | grep -F {hosts[1].Address}:23 || true"));
 
         EtcdMembershipChange renamed = Change(session, "Set-EtcdMember -Member infra1 -NewName etcd-b");
-        Assert.Equal((EtcdMembershipStatus.Renamed, id, 3), (renamed.Status, renamed.MemberId, renamed.Serving));
+        Assert.Equal((EtcdMembershipStatus.Renamed, id, 3), (renamed.Status, renamed.MemberId, renamed.Healthy));
         Assert.Equal(
             ["etcd-b", "infra0", "infra2", "pki"],
             Directory.GetDirectories(staging).Select(Path.GetFileName).Order(StringComparer.Ordinal));
@@ -198,7 +198,7 @@ public sealed class MembershipTests(OwnClusters clusters)
             LabEnvironment.Lab("cut", hosts[2].Name);
             LabEnvironment.Lab("on", hosts[2].Name);
             hosts[2].Root("/usr/lib/etcdha-lab/reset");
-            Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Serving);
+            Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Healthy);
 
             // A shutdown closes etcd's connections. After a power cut, the leader's write to the dead host can block for several seconds.
             // If the member is removed at that moment, etcd serves no request until the write times out (rafthttp/stream.go).
@@ -206,7 +206,7 @@ public sealed class MembershipTests(OwnClusters clusters)
             EtcdTopology old = session.Get<EtcdTopology>("topology").Single();
             string elsewhere = $"Repair-EtcdMember -Member infra2 -Address {hosts[3].Address} -SshTarget ubuntu@{hosts[3].Address}";
             EtcdMembershipChange replaced = Change(session, elsewhere);
-            Assert.Equal((hosts[3].Address, 3, 3), (replaced.Member.Address, replaced.Voters, replaced.Serving));
+            Assert.Equal((hosts[3].Address, 3, 3), (replaced.Member.Address, replaced.Voters, replaced.Healthy));
 
             // As after a run that was interrupted before it updated the topology.
             session.Set("topology", old);
@@ -214,7 +214,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 
             // A reachable old host is cleared, and the member's SSH target no longer points to it.
             hosts[3].Root("rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.1; done");
-            Assert.Equal(3, Change(session, $"Repair-EtcdMember -Member infra2 -Address {hosts[4].Address}").Serving);
+            Assert.Equal(3, Change(session, $"Repair-EtcdMember -Member infra2 -Address {hosts[4].Address}").Healthy);
             hosts[3].Root("test ! -e /var/lib/etcd/member && test ! -e /etc/kubernetes/pki/etcd/peer.key");
             Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
         }
@@ -242,7 +242,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         hosts[3].Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml");
 
         session.Set("new", $"{hosts[3].Name}={hosts[3].Address}");
-        Assert.Equal(4, Change(session, "Add-EtcdMember $new").Serving);
+        Assert.Equal(4, Change(session, "Add-EtcdMember $new").Healthy);
         Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: 3 }, observer.Seen().ToString());
     }
 
@@ -266,7 +266,7 @@ public sealed class MembershipTests(OwnClusters clusters)
             """);
 
         Assert.True(SpinWait.SpinUntil(() => State(session, "infra2") == EtcdMemberState.StartFailed, TimeSpan.FromMinutes(1)));
-        Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Serving);
+        Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Healthy);
         Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
     }
 
@@ -351,7 +351,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         EtcdMembershipChange joined = Assert.Single(added.As<EtcdMembershipChange>());
 
         TestContext.Current.TestOutputHelper?.WriteLine($"{joined.Duration}; {observer.Seen()}");
-        Assert.Equal((4, 4), (joined.Voters, joined.Serving));
+        Assert.Equal((4, 4), (joined.Voters, joined.Healthy));
         Assert.Contains(
             added.Progress, p => $"{p.StatusDescription} {p.CurrentOperation}".Contains("Receiving data: ", StringComparison.Ordinal));
         Assert.Equal("200", hosts[3].Ctl("ctl get big/ --prefix --keys-only --consistency=s | grep -c big"));
@@ -382,7 +382,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Equal(
             3,
             Change(
-                session, "Get-EtcdMember -StagingPath $staging | Where-Object Consistency -EQ Inconsistent | Repair-EtcdMember").Serving);
+                session, "Get-EtcdMember -StagingPath $staging | Where-Object Consistency -EQ Inconsistent | Repair-EtcdMember").Healthy);
 
         Assert.Empty(session.Run(Alarms).RequireNoErrors().Output);
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "put fault again");

@@ -163,7 +163,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
             LabEnvironment.Lab("on", "infra2");
         }
 
-        Assert.Equal((3, 2, revision - 1, revision), (first.Voters, first.Serving, first.RestoredRevision, first.NewestKnownRevision));
+        Assert.Equal((3, 2, revision - 1, revision), (first.Voters, first.Healthy, first.RestoredRevision, first.NewestKnownRevision));
         Wipe(_hosts[2]);
         _session.Set("topology", first.Topology);
         _session.Run("$topology | Repair-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
@@ -271,7 +271,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     // Nothing is left to do, and nothing of the restore is left on the hosts.
     private void RequireComplete(EtcdClusterRestore restored)
     {
-        Assert.Equal((3, 3), (restored.Voters, restored.Serving));
+        Assert.Equal((3, 3), (restored.Voters, restored.Healthy));
         _session.Set("topology", restored.Topology);
         Assert.Empty(_session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
         Assert.All(_hosts, host => Assert.Equal("member", host.Root("ls -A /var/lib/etcd")));

@@ -81,7 +81,7 @@ public sealed class ServiceRescueTests(OwnClusters clusters)
 
             using IDisposable partition = Firewall.DropBetweenHosts($"ip saddr {survivor.Address} ip daddr {lost}");
             string instructions = folder.Run(Restore).Errors[0].ErrorDetails.RecommendedAction;
-            survivor.Root($"cp {folder.Succeed("(T).DataDirectory").Text().Trim()}/member/snap/db /root/etcd-snapshot.db");
+            survivor.Root($"cp {folder.Succeed("(T).DataDir").Text().Trim()}/member/snap/db /root/etcd-snapshot.db");
             ShellAdvice.Follow(instructions, [survivor]);
             survivor.Root($"until {Client(survivor)} get kept; do sleep 0.5; done");
             folder.Succeed("T | Import-EtcdCluster -Refresh");

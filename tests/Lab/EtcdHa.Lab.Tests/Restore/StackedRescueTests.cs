@@ -49,7 +49,7 @@ public sealed class StackedRescueTests(OwnClusters clusters)
         LabHost[] left = [hosts[0], hosts[1]];
         FollowAdvice(folder, EtcdFindingId.MemberUnreachable, EtcdActionCondition.HostIsGone);
         Assert.Equal("2", hosts[0].Ctl("ctl member list | wc -l"));
-        Assert.Equal(left.Select(host => host.Address), folder.Succeed("(T).ControlPlane.HostName | Sort-Object").As<string>());
+        Assert.Equal(left.Select(host => host.Address), folder.Succeed("(T).ControlPlane.Host | Sort-Object").As<string>());
         Assert.All(left, nodes.RequireIntact);
 
         // The fake API server checks etcd only when it starts.

@@ -115,7 +115,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
 
         // If the frozen member was the leader, no member is healthy until the others have elected a new one.
         Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Member infra0, infra2 -Wait -Quiet"));
-        EtcdMember unknown = Cluster.Topology.Members[2] with { SshTarget = new EtcdSshTarget($"nobody@{Hosts[2].Address}") };
+        EtcdMember unknown = Cluster.Topology.Members[2] with { Ssh = new EtcdSshTarget($"nobody@{Hosts[2].Address}") };
         Session.Set("broken", Cluster.Topology with { Members = [.. Cluster.Topology.Members.Take(2), unknown] });
 
         (EtcdClusterStatus status, XElement page, _) = Report("broken", "$broken");

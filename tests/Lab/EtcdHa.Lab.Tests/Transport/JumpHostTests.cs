@@ -20,7 +20,7 @@ public sealed class JumpHostTests : LabTest
             [
                 topology.Members[0],
                 .. topology.Members.Skip(1)
-                    .Select(m => m with { SshTarget = new EtcdSshTarget(m.Address, null, null) { JumpHost = [hop] } }),
+                    .Select(m => m with { Ssh = new EtcdSshTarget(m.Address, null, null) { JumpHost = [hop] } }),
             ],
         });
         Session.Set("near", topology.WithShortConnectTimeout(Hosts[1], Hosts[2]));

@@ -144,7 +144,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     private void Use(string password)
     {
         EtcdSshTarget target = new(Host.Address, 22, "operator") { SudoPassword = LabEnvironment.Secure(password) };
-        EtcdMember[] members = [.. Cluster.Topology.Members.Select(m => m.Name == Host.Name ? m with { SshTarget = target } : m)];
+        EtcdMember[] members = [.. Cluster.Topology.Members.Select(m => m.Name == Host.Name ? m with { Ssh = target } : m)];
         Session.Set("other", Cluster.Topology with { Members = members });
     }
 

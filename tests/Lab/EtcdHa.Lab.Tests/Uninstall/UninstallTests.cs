@@ -57,7 +57,8 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         hosts[1].Root("mv /var/lib/etcd.*/member /var/lib/etcd/member");
         _session.Set("staging", staging + "-new");
         _session.Set(
-            "topology", _session.Get<EtcdTopology>("topology").Single() with { InitialClusterToken = null, IsTokenGenerated = true });
+            "topology",
+            _session.Get<EtcdTopology>("topology").Single() with { InitialClusterToken = null, InitialClusterTokenGenerated = true });
         _session.Run("""
             $files = $topology | Install-EtcdKubeletService | New-EtcdKubeadmConfig -StagingPath $staging |
                 New-EtcdCertificateSet | Copy-EtcdMemberFiles

@@ -11,8 +11,8 @@ internal static class ClusterSection
     {
         int quorum = QuorumRule.MajorityOf(topology.Members.Count);
         string tolerated = Plural.Of(topology.Members.Count - quorum, "failure");
-        string leaves = ReportText.Hours(topology.CertificateValidity.TotalHours);
-        string ca = ReportText.Hours(topology.CaCertificateValidity.TotalHours);
+        string leaves = ReportText.Hours(topology.CertificateValidityPeriod.TotalHours);
+        string ca = ReportText.Hours(topology.CaCertificateValidityPeriod.TotalHours);
         return Section(
             "topology",
             "Topology",
@@ -27,10 +27,11 @@ internal static class ClusterSection
                 ("Initial cluster token",
                     topology.InitialClusterToken is null ? Text("none (etcd's default)") : Code(topology.InitialClusterToken)),
                 ("Directories", Lines(
-                    Markup.Of($"{Code(topology.DataDirectory)} data"),
-                    Markup.Of($"{Code(topology.CertificatesDirectory)} certificates"))),
+                    Markup.Of($"{Code(topology.DataDir)} data"),
+                    Markup.Of($"{Code(topology.CertificatesDir)} certificates"))),
                 ("Certificates", Text(
-                    $"{topology.KeyAlgorithm.KubeadmName()}; leaf certificates are valid for {leaves}, and the CA is valid for {ca}")),
+                    $"{topology.EncryptionAlgorithm.KubeadmName()}; leaf certificates are valid for {leaves}, "
+                        + $"and the CA is valid for {ca}")),
                 ("Startup timeout", Text(ReportText.Duration(topology.HealthCheckTimeout.TotalSeconds))),
                 ("Extra arguments", Several(topology, topology.ExtraArgs, member => member.ExtraArgs, Redaction.Setting)),
 

@@ -83,7 +83,7 @@ internal static class MembersSection
     {
         if (facts.HostOf(member) is not { } host)
         {
-            Markup target = Code(member.SshTarget?.ToString() ?? member.Address);
+            Markup target = Code(member.Ssh?.ToString() ?? member.Address);
             Markup reason = Small(facts.HostErrors.GetValueOrDefault(member.Name));
             return Row(Text(member.Name), Lines(target, State(Tone.Bad, "not inspected"), reason), Unknown, Unknown, Unknown);
         }

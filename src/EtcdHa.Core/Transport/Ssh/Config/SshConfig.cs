@@ -156,7 +156,7 @@ internal sealed class SshConfig(SshConfigQuery query)
 
     // The token %j: the last jump host in ProxyJump, or empty.
     private string JumpHost()
-        => First("ProxyJump") is { } jump && SshConfigJump.Parse(jump.Text) is [.., var last] ? last.HostName : "";
+        => First("ProxyJump") is { } jump && SshConfigJump.Parse(jump.Text) is [.., var last] ? last.Host : "";
 
     private string ConnectionHash(string userName, int port)
     {

@@ -14,7 +14,7 @@ internal sealed class ListedHosts : ISshConnector
     private readonly ISshConnector _connector;
     private readonly ConcurrentDictionary<string, bool> _names = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <param name="names">The <see cref="EtcdSshTarget.HostName"/> of each host.</param>
+    /// <param name="names">The <see cref="EtcdSshTarget.Host"/> of each host.</param>
     public ListedHosts(ISshConnector connector, IEnumerable<string> names)
     {
         _connector = connector;
@@ -23,7 +23,7 @@ internal sealed class ListedHosts : ISshConnector
 
     /// <summary>Returns the names of a topology's members and control plane hosts.</summary>
     public static IEnumerable<string> NamesIn(EtcdTopology topology)
-        => topology.Members.Select(m => m.SshTargetOrDefault()).Concat(topology.ControlPlaneHosts()).Select(host => host.HostName);
+        => topology.Members.Select(m => m.SshTargetOrDefault()).Concat(topology.ControlPlaneHosts()).Select(host => host.Host);
 
     public bool Contains(string name) => _names.ContainsKey(IpLiteral.Canonical(name));
 

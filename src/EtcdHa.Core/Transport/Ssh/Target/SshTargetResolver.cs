@@ -55,7 +55,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private ResolvedSshTarget Resolve(EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, object subject, SshJumpPath path)
     {
-        SshNames.CheckHost(own.HostName);
+        SshNames.CheckHost(own.Host);
 
         // The user name of the cmdlet's credential overrides the settings, unless the host's SSH target has its own password.
         bool isGivenUser = own.Password is null && given.Password is not null;
@@ -89,7 +89,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
             policy == EtcdHostKeyPolicy.Pinned ? Fingerprint(own.HostKeyFingerprint, subject) : null,
             connectTimeout > LeastConnectTimeout ? connectTimeout : LeastConnectTimeout)
         {
-            Name = own.HostName,
+            Name = own.Host,
             HostKeyAlias = config.HostKeyAlias,
             ProxyCommand = proxy,
             ProxyTurns = proxy is not null && environment.HasTerminal ? Commands.TurnsOf(proxy) : null,
@@ -121,7 +121,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
         IReadOnlyList<EtcdSshTarget> hops, EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, SshJumpPath path)
     {
         List<ResolvedSshTarget> chain = [];
-        EtcdSshSettings forHops = shared with { UserName = null, Port = null, JumpHost = null };
+        EtcdSshSettings forHops = shared with { User = null, Port = null, JumpHost = null };
         for (int i = 0; i < hops.Count; i++)
         {
             EtcdSshTarget hop = hops[i];

@@ -119,8 +119,8 @@ public sealed class SshConfigOpenSshTests : IDisposable
 
     private static string Shown(EtcdSshTarget hop)
     {
-        string user = hop.UserName is null ? "" : hop.UserName + "@";
-        string host = hop.HostName.Contains(':', StringComparison.Ordinal) ? $"[{hop.HostName}]" : hop.HostName;
+        string user = hop.User is null ? "" : hop.User + "@";
+        string host = hop.Host.Contains(':', StringComparison.Ordinal) ? $"[{hop.Host}]" : hop.Host;
         string port = hop.Port is null ? "" : string.Create(CultureInfo.InvariantCulture, $":{hop.Port}");
         return user + host + port;
     }

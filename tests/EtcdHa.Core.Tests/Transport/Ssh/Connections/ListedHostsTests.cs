@@ -10,7 +10,7 @@ public sealed class ListedHostsTests
     private static readonly EtcdTopology Topology = new()
     {
         KubernetesVersion = "v1.33.0",
-        Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7") { SshTarget = new("admin@etcd1.example") }],
+        Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7") { Ssh = new("admin@etcd1.example") }],
         ControlPlane = [new("fd00::10")],
         Ssh = new() { JumpHost = [new("bastion")] },
     };

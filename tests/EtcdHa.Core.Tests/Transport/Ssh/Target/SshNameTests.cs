@@ -55,7 +55,7 @@ public sealed class SshNameTests
     [Fact]
     public void The_shared_user_name_of_a_topology_is_validated()
     {
-        EtcdTopology topology = Samples.Guide() with { Ssh = new() { UserName = "a;id" } };
+        EtcdTopology topology = Samples.Guide() with { Ssh = new() { User = "a;id" } };
 
         Assert.Equal(EtcdError.SshUserNameInvalid, Assert.Throws<EtcdTopologyException>(() => TopologyRules.Validate(topology)).Id);
         Assert.Equal(EtcdError.SshUserNameInvalid, Assert.Throws<EtcdTopologyException>(() => ResolveAll(topology)).Id);
@@ -67,8 +67,8 @@ public sealed class SshNameTests
         EtcdSshTarget behind = new("inner") { JumpHost = [target] };
         return
         [
-            plain with { Members = [plain.Members[0] with { SshTarget = target }] },
-            plain with { Members = [plain.Members[0] with { SshTarget = behind }] },
+            plain with { Members = [plain.Members[0] with { Ssh = target }] },
+            plain with { Members = [plain.Members[0] with { Ssh = behind }] },
             plain with { ControlPlane = [target] },
             plain with { Ssh = new() { JumpHost = [behind] } },
         ];

@@ -43,7 +43,7 @@ public sealed class SshTargetConfigTests
     {
         EtcdSshSettings shared = new()
         {
-            UserName = "root",
+            User = "root",
             Port = 2222,
             IdentityFile = ["/keys/lab"],
             KnownHostsFile = ["/known"],
@@ -183,7 +183,7 @@ public sealed class SshTargetConfigTests
             """;
 
         ResolvedSshTarget target = Resolve(
-            Config, new EtcdSshTarget("etcd0"), new EtcdSshSettings { UserName = "ubuntu", Port = 2222, KnownHostsFile = ["/known"] });
+            Config, new EtcdSshTarget("etcd0"), new EtcdSshSettings { User = "ubuntu", Port = 2222, KnownHostsFile = ["/known"] });
 
         // As in ssh, only the first hop's own ProxyJump applies. Each later hop is reached through the previous one.
         Assert.Equal(["me@first", "admin@outer.example.com:2022", "jumper@10.0.0.1"], target.JumpHosts.Select(hop => hop.ToString()));
@@ -273,7 +273,7 @@ public sealed class SshTargetConfigTests
 
     private static ResolvedSshTarget Resolve(string text, EtcdSshTarget target, EtcdSshSettings? shared = null)
     {
-        EtcdMember member = new("infra0", "10.9.9.9") { SshTarget = target };
+        EtcdMember member = new("infra0", "10.9.9.9") { Ssh = target };
         return Resolver(text)
             .Resolve(member, new EtcdTopology { Members = [member], KubernetesVersion = "v1.34.0", Ssh = shared ?? new EtcdSshSettings() });
     }

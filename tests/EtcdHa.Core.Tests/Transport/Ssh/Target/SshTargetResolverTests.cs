@@ -36,7 +36,7 @@ public sealed class SshTargetResolverTests
     {
         EtcdTopology topology = Topology(new EtcdSshSettings
         {
-            UserName = "ubuntu",
+            User = "ubuntu",
             Port = 2222,
             IdentityFile = ["~/lab"],
             KnownHostsFile = ["~/known"],
@@ -161,7 +161,7 @@ public sealed class SshTargetResolverTests
         Assert.Equal("SshFingerprintInvalid", error.ErrorId);
     }
 
-    private static EtcdMember Member(EtcdSshTarget? target) => new("infra0", "10.0.0.6") { SshTarget = target };
+    private static EtcdMember Member(EtcdSshTarget? target) => new("infra0", "10.0.0.6") { Ssh = target };
 
     private static EtcdTopology Topology(EtcdSshSettings ssh) => new() { Members = [], KubernetesVersion = "v1.34.0", Ssh = ssh };
 }
