@@ -12,8 +12,8 @@ namespace EtcdHa.Core.Staging;
 /// the file wins over the variable, and the staged copy supplies what is still missing. If the staged copy then has another ID or token,
 /// one of the copies is outdated, and the command is refused. All other fields are those of the variable.</para>
 /// <para>There are three exceptions, because a command cannot update a variable and may fail to update the file. The variable keeps an ID
-/// that the staged copy confirms. A token that was generated for the variable gives way to the staged token. If the file lacks them, the
-/// schedule comes from the staged copy alone, and the staged control plane hosts are added to the variable's.</para>
+/// that the staged copy confirms. A token that was generated for the variable gives way to the file's or the staged token. If the file
+/// lacks them, the schedule comes from the staged copy alone, and the staged control plane hosts are added to the variable's.</para>
 /// </remarks>
 internal static class TopologyStore
 {
@@ -97,6 +97,16 @@ internal static class TopologyStore
         if (topology.Path is not { } path || TopologyFiles.TryLoad(path) is not { } file || !IsSameCluster(file, topology))
         {
             return topology;
+        }
+
+        // An export fixes the token in the file, and may keep the one that the file already has.
+        if (topology is { InitialClusterTokenGenerated: true, ClusterId: null } && !IsTokenPending(file))
+        {
+            topology = topology with
+            {
+                InitialClusterToken = file.InitialClusterToken,
+                InitialClusterTokenGenerated = file.InitialClusterTokenGenerated,
+            };
         }
 
         topology = topology with
@@ -240,6 +250,7 @@ internal static class TopologyStore
             ControlPlane = topology.ControlPlane ?? file.ControlPlane,
             ControlPlaneCertificatesDir = (topology.ControlPlane is null ? file : topology).ControlPlaneCertificatesDir,
             BackupSchedule = topology.BackupSchedule ?? file.BackupSchedule,
+            StagingDir = topology.StagingDir ?? file.StagingDir,
         };
     }
 
@@ -276,6 +287,10 @@ internal static class TopologyStore
         string path = new StagingFolder(stagingPath).TopologyPath;
         return FindStaged(stagingPath) ?? throw new EtcdStagingException(EtcdError.StagingTopologyMissing, path);
     }
+
+    /// <summary>Checks whether the topology's file is topology.yaml in a staging folder, as it is after an import.</summary>
+    public static bool IsStagedCopy(EtcdTopology topology)
+        => topology.Path is { } path && new StagingFolder(Path.GetDirectoryName(path)!).IsTopology(path, topology);
 
     public static bool AreEqual(EtcdTopology one, EtcdTopology other) => StagedText(one) == StagedText(other);
 

@@ -51,9 +51,13 @@ internal static partial class CommandText
     /// <summary>Like <see cref="For"/>, and adds -StagingPath unless the staging folder is the default one.</summary>
     public static CommandLine WithStaging(EtcdTopology topology, string stagingPath, string cmdlet, string arguments = "")
     {
-        bool isDefault = topology.Path is { } path && Path.Join(Path.GetDirectoryName(path), StagingName) == stagingPath;
-        return For(topology, cmdlet, arguments).Append(isDefault ? "" : $"-StagingPath {Quote(stagingPath)}").WithPaths(stagingPath);
+        string staging = IsDefaultStaging(topology, stagingPath) ? "" : $"-StagingPath {Quote(stagingPath)}";
+        return For(topology, cmdlet, arguments).Append(staging).WithPaths(stagingPath);
     }
+
+    /// <summary>Checks whether a command that reads the topology's file uses this staging folder without -StagingPath.</summary>
+    public static bool IsDefaultStaging(EtcdTopology topology, string stagingPath)
+        => topology.Path is { } path && (topology.StagingDir ?? Path.Join(Path.GetDirectoryName(path), StagingName)) == stagingPath;
 
     /// <summary>Returns a text as an argument of a command. The text is quoted unless it is a plain name or an IPv4 address.</summary>
     public static string Argument(string text)

@@ -53,6 +53,7 @@ internal static class RestoreTopology
         EtcdTopology copy = original with
         {
             Name = name,
+            StagingDir = null,
             ClusterId = null,
             ClusterUid = null,
             MemberListGuessed = false,
@@ -76,7 +77,7 @@ internal static class RestoreTopology
     {
         bool sharesStaging = TopologyStore.FindStaged(stagingPath) is { } staged
             ? staged.Name != name
-            : Path.Join(Path.GetDirectoryName(original.Path), CommandText.StagingName) == stagingPath;
+            : CommandText.IsDefaultStaging(original, stagingPath);
         if ((Overlap(original, copy, name) ?? (sharesStaging ? $"{stagingPath} is another cluster's staging folder" : null)) is { } why)
         {
             throw new EtcdClusterException(EtcdError.RestoreCopyNotSeparate, original, why) { Subject = original };

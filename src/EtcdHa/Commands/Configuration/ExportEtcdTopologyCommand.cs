@@ -18,6 +18,9 @@ namespace EtcdHa.Commands;
 /// <para>If the file describes the same cluster, it keeps what commands have recorded and the topology lacks: the cluster's ID, UID and
 /// token, the CA key host, the control plane hosts and the backup schedule. If -Force replaces the identity, a warning shows the old
 /// one.</para>
+/// <para>If the topology has no file yet, this file becomes its Path. Later commands that get the same variable record the cluster's
+/// identity and their changes in the file. A topology that already has a file keeps it, and the export is only a copy.</para>
+/// <para>If the topology already uses a staging folder that is not next to the file, the file's field stagingDir names that folder.</para>
 /// </remarks>
 /// <example>
 /// <summary>Write a topology file</summary>
@@ -69,11 +72,17 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             }
 
             EtcdTopology? old = TopologyFiles.TryLoad(file);
-            EtcdTopology topology = old is null ? Topology : TopologyStore.WithRecorded(Topology, old);
+            EtcdTopology topology = WithStagingFolder(old is null ? Topology : TopologyStore.WithRecorded(Topology, old), file);
             TopologyFiles.Export(topology, file, withSchema: !NoSchema, Force);
+            EtcdTopology saved = TopologyFiles.Load(file);
+            if (!File.Exists(Topology.Path) || TopologyStore.IsStagedCopy(Topology))
+            {
+                (TopologyTransformationAttribute.ResultsOf(Topology)?.Topology ?? Topology).Bind(file, saved.StagingDir);
+            }
+
             WarnAboutIdentity(old, topology);
             WarnAboutSans(old, topology);
-            WarnAboutStaging(file);
+            WarnAboutStaging(old, saved);
             WriteVerbose($"{file}: written");
             if (PassThru)
             {
@@ -106,17 +115,42 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             .Concat(topology.Members.SelectMany(member => member.ServerCertSans.Concat(member.PeerCertSans)));
     }
 
-    private void WarnAboutStaging(string file)
+    // Returns the topology with the stagingDir that leads from the file to the folder that the topology uses now.
+    private EtcdTopology WithStagingFolder(EtcdTopology topology, string file)
     {
         var used = new StagingFolder(FilePaths.New(this, MemberCommand.DefaultStagingOf(Topology)));
-        string expected = MemberCommand.StagingFolderAt(file);
-        bool isOwn = TopologyFiles.TryLoad(used.TopologyPath) is { } staged
-            ? TopologyStore.IsSameCluster(staged, Topology)
-            : File.Exists(used.CaCertificatePath);
-        if (isOwn && !Directory.Exists(expected))
+        string beside = System.IO.Path.Join(System.IO.Path.GetDirectoryName(file), CommandText.StagingName);
+        string former = FilePaths.New(this, TopologyFiles.TryLoad(file)?.StagingDir ?? beside);
+        bool isOwn;
+        if (TopologyFiles.TryLoad(used.TopologyPath) is { } staged)
         {
-            this.Warn($"The cluster's certificates are in {used.Path}, but commands that read {file} use {expected}. Move the folder "
-                + "there, or specify -StagingPath.");
+            // Without a file, only the current location suggests the folder. It may be that of an earlier cluster on the same hosts.
+            EtcdTopology recorded = topology.Path == file ? topology : TopologyStore.WithRecorded(topology, staged);
+            isOwn = TopologyStore.IsSameCluster(staged, recorded)
+                && (topology.Path is not null || recorded.InitialClusterToken == staged.InitialClusterToken);
+            topology = isOwn ? recorded : topology;
+        }
+        else
+        {
+            isOwn = File.Exists(used.CaCertificatePath) && !Directory.Exists(former);
+        }
+
+        if (!isOwn || Topology.StagingDir is not null)
+        {
+            return topology;
+        }
+
+        return topology with { StagingDir = used.Path == beside || used.TopologyPath == file ? null : used.Path };
+    }
+
+    private void WarnAboutStaging(EtcdTopology? old, EtcdTopology saved)
+    {
+        string former = FilePaths.New(this, MemberCommand.DefaultStagingOf(old ?? saved with { StagingDir = null }));
+        string current = FilePaths.New(this, MemberCommand.DefaultStagingOf(saved));
+        if (former != current && new StagingFolder(former).HasCertificates)
+        {
+            this.Warn($"Commands that read {saved.Path} use the staging folder {current}, and not the certificates in {former}. To change "
+                + "that, edit stagingDir in the file.");
         }
     }
 }

@@ -48,8 +48,8 @@ public abstract class MemberCommand : AsyncCmdlet
 
     /// <summary>
     /// The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder
-    /// etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current
-    /// location.
+    /// etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is
+    /// etcd-staging in the current location.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
@@ -62,7 +62,8 @@ public abstract class MemberCommand : AsyncCmdlet
     public virtual EtcdFailedMember[]? FailedMembers { get; set; }
 
     /// <summary>
-    /// Returns etcd-staging next to the topology file, or the staging folder of the file or the result that the topology was taken from.
+    /// Returns the staging folder of the file or the result that the topology was taken from, or else the topology's stagingDir, or else
+    /// etcd-staging next to its file.
     /// </summary>
     internal static string DefaultStagingOf(EtcdTopology? topology)
     {
@@ -72,8 +73,12 @@ public abstract class MemberCommand : AsyncCmdlet
         }
 
         string folder = Path.GetDirectoryName(topology?.Path) ?? "";
-        bool isStaging = topology?.Path is { } path && new StagingFolder(folder).IsTopology(path, topology);
-        return isStaging ? folder : Path.Combine(folder, CommandText.StagingName);
+        if (topology is not null && TopologyStore.IsStagedCopy(topology))
+        {
+            return folder;
+        }
+
+        return topology?.StagingDir ?? Path.Combine(folder, CommandText.StagingName);
     }
 
     /// <summary>Maps a topology file to its default staging folder, and returns any other path unchanged.</summary>

@@ -167,7 +167,13 @@ public abstract class RestoreCommand : ProcedureCommand
             RequireUnused(folder, StagingPath is null ? [file, staging] : [file]);
         }
 
-        return (file, staging, File.Exists(file) ? TopologyRules.Validate(TopologyFiles.Load(file)).Topology : null);
+        if (!File.Exists(file))
+        {
+            return (file, staging, null);
+        }
+
+        EtcdTopology existing = TopologyRules.Validate(TopologyFiles.Load(file)).Topology;
+        return (file, FilePaths.New(this, StagingPath ?? DefaultStagingOf(existing)), existing);
     }
 
     private protected BackupChoice ChoiceFor(string clusterName, EtcdTopology? known, string? stagingPath)

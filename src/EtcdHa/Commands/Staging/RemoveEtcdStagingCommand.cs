@@ -70,7 +70,7 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
         {
             // EndProcessing removes the files, because the previous cmdlet may still need them for more members.
             string given = FilePaths.New(this, StagingPath);
-            string path = MemberCommand.StagingFolderAt(given);
+            string path = FilePaths.New(this, MemberCommand.StagingFolderAt(given));
             if (!_folders.Exists(f => f.Path == path))
             {
                 _folders.Add((path, path == given ? StagingPath : path));
