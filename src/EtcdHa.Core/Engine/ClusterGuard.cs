@@ -111,12 +111,12 @@ internal sealed class ClusterGuard(
     }
 
     /// <summary>
-    /// Finishes what an earlier command may have left undone: records the cluster ID in the topology, and removes the working files of a
-    /// finished restore. Must not be called with -WhatIf.
+    /// Finishes what an earlier command may have left undone: records a missing identity in the topology, and removes the working files
+    /// of a finished restore. Must not be called with -WhatIf.
     /// </summary>
     public async Task FinishBookkeepingAsync(HostRun run, CancellationToken cancellationToken)
     {
-        if (topology.ClusterUid is null && Facts is { IsBootstrapped: true, Staged.Topology: not null })
+        if (IsIdentityConfirmed() && TopologyStore.LacksIdentity(topology))
         {
             TopologyStore.RecordIdentity(topology, stagingPath, Topology.ClusterId!, Topology.ClusterUid!, run.Log.Warning);
         }
@@ -147,6 +147,22 @@ internal sealed class ClusterGuard(
         {
             await CheckAsync(connected, cancellationToken);
         }
+    }
+
+    // What a minority of the hosts says is a claim, and a member's name alone does not show that its host is ours.
+    private bool IsIdentityConfirmed()
+    {
+        bool isRecognizable = Facts.Staged.Topology is not null || topology.ClusterId is not null || EtcdIds.AreUnique(topology);
+        if (!Facts.IsBootstrapped || !isRecognizable)
+        {
+            return false;
+        }
+
+        // A recorded UID needs no witness: a host with another UID is no member.
+        EtcdTopology found = Topology;
+        return Facts.Members.Count(host => topology.ClusterUid is not null || UidOf(host) == found.ClusterUid) >= Facts.Majority;
+
+        string UidOf(HostFacts host) => host.Identity.Uid ?? ClusterUid.Derive(found.ClusterId!, host.Ca?.Document?.Sha256);
     }
 
     private bool HasRecord(HostFacts host)

@@ -33,7 +33,12 @@ internal static class TopologyStore
     {
         if (FindStaged(stagingPath) is { } staged)
         {
-            WriteStaged(change(staged), stagingPath);
+            // Writing an unchanged copy would hide the operator's edits in it.
+            EtcdTopology changed = change(staged);
+            if (!AreEqual(changed, staged))
+            {
+                WriteStaged(changed, stagingPath);
+            }
         }
 
         UpdateFile(topology, stagingPath, change, warn);
@@ -43,14 +48,14 @@ internal static class TopologyStore
     /// <summary>The part of <see cref="Update"/> for a command that writes the staged copy itself.</summary>
     public static void UpdateFile(EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<Message> warn)
     {
-        if (topology.Path is not { } path || path == new StagingFolder(stagingPath).TopologyPath)
+        if (topology.Path is null || topology.Path == new StagingFolder(stagingPath).TopologyPath)
         {
             return;
         }
 
         try
         {
-            TopologyFiles.Edit(path, change);
+            EditFile(topology, stagingPath, change);
         }
         catch (EtcdHaException e)
         {
@@ -59,11 +64,52 @@ internal static class TopologyStore
         }
     }
 
+    /// <summary>
+    /// Every command saves the operator's file through this method. If the file lacks the cluster's identity, it gets that of the staged
+    /// copy, which has recorded it before.
+    /// </summary>
+    /// <param name="topology">Must have a file.</param>
+    /// <exception cref="EtcdHaException">The file cannot be read or written, or it now describes another cluster.</exception>
+    public static void EditFile(EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change)
+    {
+        EtcdTopology? staged = FindStaged(stagingPath);
+        TopologyFiles.Edit(topology.Path!, file =>
+        {
+            // A change may replace the topology with a staged or recorded one, which never has stagingDir.
+            EtcdTopology changed = change(file) with { StagingDir = file.StagingDir };
+            if (!IsSameCluster(file, topology) && !IsSameCluster(changed, topology))
+            {
+                throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, topology.Path, "it now describes another cluster");
+            }
+
+            return WithIdentityOf(changed, staged);
+        });
+    }
+
+    private static EtcdTopology WithIdentityOf(EtcdTopology file, EtcdTopology? staged)
+    {
+        if (staged?.ClusterId is null || file.ClusterUid is not null || !IsSameCluster(staged, file))
+        {
+            return file;
+        }
+
+        bool hasSameId = (file.ClusterId ?? staged.ClusterId) == staged.ClusterId;
+        bool hasSameToken = IsTokenPending(file) || file.InitialClusterToken == staged.InitialClusterToken;
+        return hasSameId && hasSameToken ? file with { ClusterId = staged.ClusterId, ClusterUid = staged.ClusterUid } : file;
+    }
+
+    /// <summary>Checks whether the topology, or its file, has no cluster UID.</summary>
+    public static bool LacksIdentity(EtcdTopology topology)
+        => topology.ClusterUid is null || (topology.Path is { } path && TopologyFiles.TryLoad(path) is { ClusterUid: null });
+
     /// <summary>Saves the ID and the UID of a cluster in both copies of the topology. Existing values are kept.</summary>
     public static EtcdTopology RecordIdentity(EtcdTopology topology, string stagingPath, string clusterId, string uid, Action<Message> warn)
-        => Update(
-            topology, stagingPath, copy => copy with { ClusterId = copy.ClusterId ?? clusterId, ClusterUid = copy.ClusterUid ?? uid },
-            warn);
+    {
+        return Update(topology, stagingPath, copy => IsSameCluster(copy, topology) ? WithIdentity(copy) : copy, warn);
+
+        EtcdTopology WithIdentity(EtcdTopology copy)
+            => copy with { ClusterId = copy.ClusterId ?? clusterId, ClusterUid = copy.ClusterUid ?? uid };
+    }
 
     /// <summary>
     /// Records the cluster ID and UID if a health check shows that the cluster bootstrapped from this staging folder has a quorum.

@@ -39,9 +39,9 @@ internal static class EditImport
         }
 
         // The topology file comes first, because the edits exist nowhere else once the staged files are overwritten.
-        if (topology.Path is { } path)
+        if (topology.Path is not null)
         {
-            TopologyFiles.Edit(path, file => Apply(copy ?? file, differences));
+            TopologyStore.EditFile(topology, stagingPath, file => Apply(copy ?? file, differences));
         }
 
         foreach (StagedEdit edit in edits)

@@ -74,7 +74,7 @@ internal sealed class ClusterWork(
     /// <summary>
     /// Runs the <see cref="ClusterGuard"/>, and sets the cluster ID in <see cref="Topology"/> if the cluster has been bootstrapped.
     /// </summary>
-    /// <param name="run">Null if nothing may be written, as with -WhatIf. Otherwise, the cluster ID is saved in the staged topology, and
+    /// <param name="run">Null if nothing may be written, as with -WhatIf. Otherwise, a missing identity is saved in the topology, and
     /// the temporary files of a finished restore are removed from the hosts.</param>
     /// <exception cref="EtcdHaException">A safety check failed. See <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
