@@ -216,13 +216,11 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
     private Message OtherSources(EtcdTopology topology, IReadOnlyList<EtcdMember> members)
     {
-        // A refresh of the operator's topology would overwrite the edits that the certificates are needed for.
-        CommandLine download = _files.Exists(folder.TopologyPath)
-            ? CommandText.RefreshPipeline(folder.TopologyPath, folder.Path)
-            : CommandText.Refresh(topology, folder.Path);
+        // With -Refresh, the command would overwrite the edits that the certificates are needed for.
+        CommandLine download = CommandText.WithStaging(topology, folder.Path, "Import-EtcdCluster", "-IncludeCaKey");
         string ifLost = topology.ClusterId is null ? "" : "If nobody has the key, replace the CA: see Get-Help about_EtcdHa_RotateCa. ";
         return "If the key is in a vault or in a .pfx file, import it with Import-EtcdCertificateAuthority. "
-            + $"{ifLost}If a host has the key, download it with:" + download.Append("-IncludeCaKey")
+            + $"{ifLost}If a host has the key, download it with:" + download
             + SigningAdvice.For(folder, topology, members);
     }
 

@@ -52,7 +52,7 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
 
         // A topology in a variable would generate the files without the edits again.
         throw new EtcdStagingException(
-            EtcdError.StagedFileEdited, (Message)string.Join('\n', diffs), import with { Text = $"$topology = ({import})[0].Topology" })
+            EtcdError.StagedFileEdited, (Message)string.Join('\n', diffs), CommandText.Assigned(topology, import, "Topology"))
         {
             Subject = first.Path,
         };

@@ -334,6 +334,14 @@ internal static class TopologyStore
         return FindStaged(stagingPath) ?? throw new EtcdStagingException(EtcdError.StagingTopologyMissing, path);
     }
 
+    /// <summary>Gives a topology without a file the path of its staged copy, if a printed command can use that copy instead.</summary>
+    public static EtcdTopology WithPrintablePath(EtcdTopology topology, string stagingPath)
+    {
+        bool isReplaceable = topology.Path is null && !TopologySecrets.AreIn(topology)
+            && FindStaged(stagingPath) is { } staged && AreEqual(staged, topology);
+        return isReplaceable ? topology with { Path = new StagingFolder(stagingPath).TopologyPath } : topology;
+    }
+
     /// <summary>Checks whether the topology's file is topology.yaml in a staging folder, as it is after an import.</summary>
     public static bool IsStagedCopy(EtcdTopology topology)
         => topology.Path is { } path && new StagingFolder(Path.GetDirectoryName(path)!).IsTopology(path, topology);

@@ -173,8 +173,8 @@ public sealed class CertificateSetTests : IAsyncLifetime
         string action =
             _staging.Ca.KeyMissing(_topology with { Path = _temporary["etcd.yaml"] }, Infra0, [], _topology.Members).RecommendedAction;
 
-        Assert.Contains($"  Import-EtcdTopology '{_staging.TopologyPath}' | Import-EtcdCluster", action, StringComparison.Ordinal);
-        Assert.DoesNotContain("etcd.yaml", action, StringComparison.Ordinal);
+        Assert.Contains($"  Import-EtcdCluster '{_temporary["etcd.yaml"]}' -IncludeCaKey", action, StringComparison.Ordinal);
+        Assert.DoesNotContain("-Refresh", action, StringComparison.Ordinal);
     }
 
     // Case 11.

@@ -223,7 +223,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
                     + $"printf \"%s\\n\" \"$text\" | sed {replace} | {Kubectl} replace -f -; done"),
                 $"{Kubectl} -n kube-system delete pod -l k8s-app=kube-proxy"),
             $"Replace {member.Address} with {target} in ~/.kube/config, and in {KubeadmNode.Folder}/kubelet.conf on each worker node. "
-                + "Then refresh the topology with Import-EtcdCluster -Refresh.");
+                + "Then refresh the topology with Import-EtcdCluster <topology file> -Refresh.");
     }
 
     private string WriteConfig(EtcdMember member, string address)

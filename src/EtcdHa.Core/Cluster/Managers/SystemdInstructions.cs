@@ -168,7 +168,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             $"Copy {source} to {Snapshot} on {string.Join(", ", members.AsEnumerable())}.",
             .. members.Select(member => Step(Effect.RenamesData, $"On {member}:", $"sh -ec {Quote(RestoreScript(member))}")),
             OnAll(Effect.RestartsEtcd, "Only if that has succeeded on each of these hosts, run", members, "start --no-block"),
-            $"Start the API servers, delete {Snapshot}, and refresh the topology with Import-EtcdCluster -Refresh."
+            $"Start the API servers, delete {Snapshot}, and refresh the topology with Import-EtcdCluster <topology file> -Refresh."
                 + (canBump ? "" : " This etcd version cannot raise the revision, so also restart all kubelets and controllers."),
         ]);
 

@@ -8,14 +8,14 @@ internal static partial class CommandText
     /// <summary>The name of the default staging folder, which is next to the topology file.</summary>
     public const string StagingName = "etcd-staging";
 
-    /// <summary>
-    /// Returns a command line that runs a cmdlet on a cluster. A topology without a file is referred to as <c>$topology</c>.
-    /// </summary>
+    // EtcdHa cannot know the name of the operator's variable.
+    private const string Variable = "<your topology variable>";
+
+    /// <summary>Returns a command line that runs a cmdlet on a cluster.</summary>
     /// <param name="cmdlet">The name of a cmdlet that takes a topology path as its first argument.</param>
     /// <param name="arguments">The remaining arguments, already quoted.</param>
     public static CommandLine For(EtcdTopology topology, string cmdlet, string arguments = "")
-        => new CommandLine(topology.Path is { } path ? $"{cmdlet} {Quote(path)}" : $"$topology | {cmdlet}")
-            .Append(arguments).WithPaths(topology.Path);
+        => new CommandLine($"{cmdlet} {TopologyArgument(topology)}").Append(arguments).WithPaths(topology.Path);
 
     public static CommandLine Status(EtcdTopology topology, string stagingPath) => WithStaging(topology, stagingPath, "Get-EtcdCluster");
 
@@ -23,19 +23,21 @@ internal static partial class CommandText
     public static CommandLine Log(EtcdTopology topology, params IEnumerable<string> members)
         => For(topology, "Get-EtcdLog", $"-Member {string.Join(", ", members.Select(Argument))}");
 
-    /// <summary>
-    /// Returns the command line that updates a stale topology. A topology without a file is referred to as <c>$topology</c>.
-    /// </summary>
+    /// <summary>Returns the command line that updates a stale topology.</summary>
     /// <param name="stagingPath">The absolute path of the staging folder.</param>
     public static CommandLine Refresh(EtcdTopology topology, string stagingPath)
-        => new CommandLine($"$topology = {RefreshPipeline(topology.Path, stagingPath)}").WithPaths(topology.Path, stagingPath);
+        => Assigned(topology, WithStaging(topology, stagingPath, "Import-EtcdCluster", "-Refresh"));
 
-    /// <summary>Like <see cref="Refresh"/>, but the command does not assign the result to <c>$topology</c>.</summary>
-    /// <param name="topologyPath">The topology file; null for <c>$topology</c>.</param>
-    /// <param name="stagingPath">The absolute path of the staging folder.</param>
-    public static CommandLine RefreshPipeline(string? topologyPath, string stagingPath)
-        => new CommandLine(topologyPath is null ? "$topology" : $"Import-EtcdTopology {Quote(topologyPath)}")
-            .Append($"| Import-EtcdCluster -Refresh -StagingPath {Quote(stagingPath)}").WithPaths(topologyPath, stagingPath);
+    /// <summary>Assigns the result of a command to the operator's variable, if the topology has no file that the command saves.</summary>
+    /// <param name="property">The property of the first result that has the topology; null if the result is the topology.</param>
+    public static CommandLine Assigned(EtcdTopology topology, CommandLine command, string? property = null)
+    {
+        string value = property is null ? command.Text : $"({command})[0].{property}";
+        return topology.Path is null ? command with { Text = $"{Variable} = {value}" } : command;
+    }
+
+    /// <summary>Returns the value of -Topology: the topology's file, or else a placeholder.</summary>
+    public static string TopologyArgument(EtcdTopology topology) => topology.Path is { } path ? Quote(path) : Variable;
 
     /// <summary>Returns the command line that replaces a topology with an import from another host.</summary>
     /// <param name="host">The host, already quoted.</param>
@@ -44,8 +46,8 @@ internal static partial class CommandText
         string import = $"Import-EtcdCluster {host}{(topology.Name is { } name ? $" -Name {Argument(name)}" : "")} "
             + $"-StagingPath {Quote(stagingPath)}";
         bool hasOwnFile = topology.Path is not null && Path.GetDirectoryName(topology.Path) != stagingPath;
-        return new CommandLine(hasOwnFile ? $"{import} | Export-EtcdTopology {Quote(topology.Path!)} -Force" : $"$topology = {import}")
-            .WithPaths(topology.Path, stagingPath);
+        string export = hasOwnFile ? $"| Export-EtcdTopology {Quote(topology.Path!)} -Force" : "";
+        return Assigned(topology, new CommandLine(import).Append(export).WithPaths(topology.Path, stagingPath));
     }
 
     /// <summary>Like <see cref="For"/>, and adds -StagingPath unless the staging folder is the default one.</summary>

@@ -251,7 +251,8 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
             {
                 Warnings.Add((isReused ? $"{host!.HostName} has the data of another cluster." : error.Message)
                     + $" The topology assumes that {entry.Name} is configured like the other members. "
-                    + "If its host returns, run Import-EtcdCluster -Refresh. Otherwise, run Get-EtcdCluster for the next steps.");
+                    + "If its host returns, run Import-EtcdCluster <topology file> -Refresh. Otherwise, run Get-EtcdCluster for the next "
+                    + "steps.");
             }
             else
             {
@@ -271,9 +272,9 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         if (keys is [{ } key] && key != uid)
         {
             Warnings.Add($"The data has the cluster UID {key}, but the hosts have no record of that cluster. EtcdHa treats them as a "
-                + "copy, with a UID of its own. If they are the original cluster after a restore by hand, run this on the new "
-                + "topology before any other command:"
-                + new CommandLine($"$topology = $topology | Import-EtcdCluster -Refresh -SourceCluster {CommandText.Argument(key)}"));
+                + "copy, with a UID of its own. If they are the original cluster after a restore by hand, export the new "
+                + "topology, and run this before any other command:"
+                + new CommandLine($"Import-EtcdCluster <topology file> -Refresh -SourceCluster {CommandText.Argument(key)}"));
         }
 
         return uid;

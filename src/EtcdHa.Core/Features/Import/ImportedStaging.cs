@@ -37,6 +37,26 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
                 : null;
     }
 
+    /// <summary>Returns the staged copy of an installed cluster, with the topology's SSH settings; null if there is none.</summary>
+    public static EtcdTopology? CopyOf(EtcdTopology topology, string stagingPath)
+    {
+        if (TopologyStore.FindStaged(stagingPath) is not { ClusterId: not null, MemberListGuessed: false } staged
+            || !TopologyStore.IsSameCluster(staged, topology))
+        {
+            return null;
+        }
+
+        return staged with
+        {
+            Path = new StagingFolder(stagingPath).TopologyPath,
+            Ssh = topology.Ssh,
+            Members = [.. staged.Members.Select(WithLogin)],
+        };
+
+        EtcdMember WithLogin(EtcdMember member)
+            => topology.Members.FirstOrDefault(m => m.Address == member.Address) is { } given ? member with { Ssh = given.Ssh } : member;
+    }
+
     /// <summary>Throws unless the staging folder is empty or was created by an earlier Import-EtcdCluster.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingFolderNotEmpty</c>.</exception>
     public static void RequireEmptyOrImported(string stagingPath)

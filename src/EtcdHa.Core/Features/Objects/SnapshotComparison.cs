@@ -117,7 +117,7 @@ internal sealed class SnapshotComparison(ClusterContext context, ObjectFilter fi
 
         if (_paths is [var path] && (!_hasLostObject || unmatched.Except(filter.ResourceTypes).Any()))
         {
-            string topology = context.Topology.Path is { } file ? CommandText.Quote(file) : "$topology";
+            string topology = CommandText.TopologyArgument(context.Topology);
             string compare = $"Compare-EtcdSnapshot -Topology {topology} {ObjectPattern.Arguments(filter.Patterns)}".TrimEnd();
             string folder = Path.GetDirectoryName(path)!;
             yield return (_hasLostObject ? "" : "The snapshot has no deleted object that matches and needs a restore. ")

@@ -54,7 +54,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         EtcdStagingException? mismatch = null;
         try
         {
-            topology = TopologyStore.Resolve(topology, stagingPath);
+            topology = TopologyStore.WithPrintablePath(TopologyStore.Resolve(topology, stagingPath), stagingPath);
         }
         catch (EtcdStagingException e) when (e.Id is EtcdError.StagingTokenMismatch or EtcdError.StagingClusterIdMismatch)
         {

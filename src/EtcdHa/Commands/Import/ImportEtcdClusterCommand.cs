@@ -172,7 +172,10 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     [Parameter(ParameterSetName = ByHost), ValidateNotNullOrEmpty]
     public string? Name { get; set; }
 
-    /// <summary>Also copies the CA's private key from the host that has it.</summary>
+    /// <summary>
+    /// Also copies the CA's private key from the host that has it. If you specify a topology without -Refresh, and its staging folder
+    /// exists, the cmdlet refreshes only that folder. Your edits in the topology file are kept.
+    /// </summary>
     [Parameter(ParameterSetName = ByHost), Parameter(ParameterSetName = ByTopology), Parameter(ParameterSetName = RefreshSet)]
     public SwitchParameter IncludeCaKey { get; set; }
 
@@ -246,6 +249,13 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
                 this.Warn($"The cluster {built} was built from {staging}, so that folder is refreshed, with its own SSH settings.");
                 _builtFolders.Add(staging);
                 given = built;
+            }
+            else if (Topology is not null && IncludeCaKey && KubernetesVersion is null
+                && ImportedStaging.CopyOf(Topology, staging) is { } copy)
+            {
+                // Only the folder is refreshed, because the topology file may have edits that need the key.
+                _builtFolders.Add(staging);
+                given = copy;
             }
             else
             {

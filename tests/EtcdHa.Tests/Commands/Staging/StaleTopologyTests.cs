@@ -42,7 +42,9 @@ public sealed class StaleTopologyTests : CommandTest
 
         ErrorRecord error = Refusal("$held | New-EtcdKubeadmConfig", errorId, "NewEtcdKubeadmConfig");
 
-        Assert.Contains("$topology | Import-EtcdCluster -Refresh", error.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains(
+            "<your topology variable> = Import-EtcdCluster <your topology variable> -Refresh", error.ErrorDetails.RecommendedAction,
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -124,7 +124,7 @@ internal sealed class KubernetesOperator(string root, LabHost? controlPlane)
         bool namesAddress = step.Description.Contains($"On {controlPlane?.Address},", StringComparison.Ordinal);
         ShellAdvice.Follow(
             step.Description, named is [] || namesAddress ? [.. named.Union([controlPlane ?? From])] : named, timeoutSec: 320);
-        if (step.Description.Contains("Import-EtcdCluster -Refresh", StringComparison.Ordinal))
+        if (step.Description.Contains("<topology file> -Refresh", StringComparison.Ordinal))
         {
             folder.Succeed("T | Import-EtcdCluster -Refresh -AcceptChanges");
         }
