@@ -1,7 +1,5 @@
 using System.Collections;
 using System.Runtime.CompilerServices;
-using EtcdHa.Async;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Completion;
@@ -38,7 +36,7 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     /// </summary>
     public bool OtherIsYamlFile { get; set; }
 
-    /// <summary>Reads the topology from a path (a string or FileInfo), or takes it from results.</summary>
+    /// <summary>Reads the topology from a path (a string, FileInfo or PathInfo), or takes it from results.</summary>
     /// <exception cref="ArgumentTransformationMetadataException">The argument is a deserialized object.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
@@ -64,18 +62,6 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     /// <summary>Returns the results from which a parameter's value was taken; null if it was given in another way.</summary>
     internal static EarlierResults? ResultsOf(EtcdTopology? topology)
         => topology is not null && Results.TryGetValue(topology, out EarlierResults? results) ? results : null;
-
-    /// <exception cref="EtcdTopologyException">The file is unreadable or invalid.</exception>
-    internal static EtcdTopology Read(string file, Action<Message> warn)
-    {
-        ValidatedTopology validated = TopologyRules.Validate(TopologyFiles.Load(file));
-        foreach (string warning in validated.RepeatedWarnings)
-        {
-            warn($"{file}: {warning}");
-        }
-
-        return validated.Topology;
-    }
 
     private object? Converted(EngineIntrinsics engine, object? inputData)
     {
@@ -106,13 +92,11 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
             throw new ArgumentTransformationMetadataException(Text, new PSInvalidCastException(Text));
         }
 
-        string? path = inputData.Unwrapped() switch
-        {
-            string text => text,
-            FileInfo file => file.FullName,
-            _ => null,
-        };
-        return path is null || (SharesPosition && !IsTopologyPath(engine, path)) ? inputData : Read(engine, path);
+        // TopologyConverter fails for a path that is returned unchanged, so PowerShell then tries the other parameters. A piped PathInfo
+        // can be meant for a parameter that binds its Path property.
+        string? path = TopologyConverter.PathOf(inputData);
+        bool mayBeOther = SharesPosition || inputData.Unwrapped() is PathInfo;
+        return path is null || (mayBeOther && !IsTopologyPath(engine, path)) ? inputData : Read(engine, path);
     }
 
     private bool IsTopologyPath(EngineIntrinsics engine, string path)
@@ -136,19 +120,13 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
 
     private static EtcdTopology Read(EngineIntrinsics engine, string path)
     {
-        string file = engine.SessionState.Path.GetUnresolvedProviderPathFromPSPath(path);
-
-        // An attribute has no warning stream, and cannot see -WarningAction, so it checks the preference variable itself.
-        object? variable = engine.SessionState.PSVariable.GetValue("WarningPreference");
-        bool isSilent = LanguagePrimitives.TryConvertTo(variable, out ActionPreference preference)
-            && preference is ActionPreference.SilentlyContinue or ActionPreference.Ignore;
         try
         {
-            return Read(file, isSilent ? _ => { } : text => engine.Host.Warn(text));
+            return TopologyConverter.Read(engine, path);
         }
         catch (EtcdHaException e)
         {
-            var placeholder = new EtcdTopology { Name = file, Members = [], KubernetesVersion = "" };
+            var placeholder = new EtcdTopology { Name = path, Members = [], KubernetesVersion = "" };
             Invalid.Add(placeholder, e);
             return placeholder;
         }

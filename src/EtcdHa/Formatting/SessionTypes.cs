@@ -1,8 +1,9 @@
 using System.Management.Automation.Runspaces;
+using EtcdHa.Completion;
 
 namespace EtcdHa.Formatting;
 
-/// <summary>Registers PowerShell extended type data, which converts values to the lists in the module's types.</summary>
+/// <summary>Registers PowerShell extended type data, which converts paths to topologies, and values to the module's lists.</summary>
 internal static class SessionTypes
 {
     private static readonly Type[] ListItems =
@@ -24,7 +25,7 @@ internal static class SessionTypes
             return;
         }
 
-        List<TypeData> types = [];
+        List<TypeData> types = [new(typeof(EtcdTopology).FullName) { TypeConverter = typeof(TopologyConverter) }];
         foreach (Type item in ListItems)
         {
             Type list = typeof(IReadOnlyList<>).MakeGenericType(item);

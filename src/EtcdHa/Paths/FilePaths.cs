@@ -36,7 +36,10 @@ internal static class FilePaths
 
     /// <summary>Returns the absolute path of a file or folder that does not need to exist. Wildcards are not expanded.</summary>
     /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>.</exception>
-    public static string New(PSCmdlet cmdlet, string path)
+    public static string New(PSCmdlet cmdlet, string path) => New(cmdlet.SessionState, path);
+
+    /// <inheritdoc cref="New(PSCmdlet, string)"/>
+    public static string New(SessionState session, string path)
     {
         // A path with control characters is probably a file's content that the user passed by mistake. Leave the value out of the error
         // message, because it may be a private key.
@@ -47,7 +50,7 @@ internal static class FilePaths
 
         try
         {
-            string absolute = cmdlet.SessionState.Path.GetUnresolvedProviderPathFromPSPath(path, out ProviderInfo provider, out _);
+            string absolute = session.Path.GetUnresolvedProviderPathFromPSPath(path, out ProviderInfo provider, out _);
             RequireFileSystem(provider, path);
             return Path.TrimEndingDirectorySeparator(absolute);
         }

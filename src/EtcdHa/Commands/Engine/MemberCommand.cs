@@ -213,7 +213,7 @@ public abstract class MemberCommand : AsyncCmdlet
             throw new EtcdTopologyException(EtcdError.TopologyMissing, $"{path} does not exist");
         }
 
-        return TopologyTransformationAttribute.Read(path, this.Warn);
+        return TopologyConverter.Read(path, this.Warn);
     }
 
     private void Confirm(MemberWork work)
