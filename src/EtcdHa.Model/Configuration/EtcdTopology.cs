@@ -68,6 +68,16 @@ public sealed record EtcdTopology : ICompactJson
     /// <summary>The digest that pins the image, such as <c>sha256:…</c>, or null. An upgrade to another tag removes the digest.</summary>
     public string? ImageDigest { get; init; }
 
+    /// <summary>The whole image reference; null if the repository or the tag is kubeadm's default. Get-EtcdImage resolves those.</summary>
+    public string? Image
+    {
+        get
+        {
+            string digest = ImageDigest is null ? "" : "@" + ImageDigest;
+            return ImageRepository is null || ImageTag is null ? null : $"{ImageRepository}/{ImageName ?? "etcd"}:{ImageTag}{digest}";
+        }
+    }
+
     /// <summary>The absolute path of etcd's data directory on the hosts.</summary>
     public string DataDir { get; init; } = DefaultDataDirectory;
 

@@ -108,12 +108,18 @@ public static class Display
     /// <summary>Formats the members' names and addresses, such as <c>infra0=10.0.0.6, infra1=10.0.0.7</c>.</summary>
     public static string Members(EtcdTopology topology) => Joined(topology.Members.Select(m => $"{m.Name}={m.Address}"));
 
-    /// <summary>Returns the name and tag of the etcd image; empty if the Kubernetes version is unknown.</summary>
-    public static string Image(EtcdTopology topology)
+    /// <summary>Returns the image's repository, or kubeadm's default; empty if the Kubernetes version is unknown.</summary>
+    public static string ImageRepository(EtcdTopology topology)
+        => topology.ImageRepository ?? KubeadmDefault(() => EtcdImage.RepositoryOf(topology));
+
+    /// <summary>Returns the image's tag, or kubeadm's default; empty if the Kubernetes version is unknown.</summary>
+    public static string ImageTag(EtcdTopology topology) => topology.ImageTag ?? KubeadmDefault(() => EtcdImage.TagOf(topology));
+
+    private static string KubeadmDefault(Func<string> read)
     {
         try
         {
-            return EtcdImage.For(topology);
+            return $"{read()} (default)";
         }
         catch (EtcdTopologyException)
         {

@@ -31,7 +31,9 @@
     <Column Row="Members">Members</Column>
     <Column>KubernetesVersion</Column>
     <Column>KubeadmApiVersion</Column>
-    <Column Row="Image">ImageTag</Column>
+    <Column Optional="true">Image</Column>
+    <Column Row="ImageRepository">ImageRepository</Column>
+    <Column Row="ImageTag">ImageTag</Column>
     <Column>DataDir</Column>
     <Column>CertificatesDir</Column>
     <Column>ClientPort</Column>
@@ -240,7 +242,7 @@
   </Table>
   <Table Type="EtcdQuorumMember" Wrap="true">
     <Column>Name</Column>
-    <Column Tone="true" Label="Health">ServingState</Column>
+    <Column Tone="true">ServingState</Column>
     <Column>IsLeader</Column>
     <Column>IsLearner</Column>
     <Column>Id</Column>
@@ -255,7 +257,7 @@
     <Column Align="Right">Healthy</Column>
     <Column Align="Right">Voters</Column>
     <Column As="Joined">Versions</Column>
-    <Column As="Date" Label="CertExpiry">CertificateNotAfter</Column>
+    <Column As="Date">CertificateNotAfter</Column>
     <Column>Reason</Column>
   </Table>
   <List Type="EtcdQuorum">

@@ -60,9 +60,10 @@ public sealed class DisplayTests : IDisposable
     [Fact]
     public void The_full_image_name_is_shown_and_an_unknown_version_gives_empty_text()
     {
-        Assert.Equal("r.example/etcd:x", Display.Image(Topology with { ImageRepository = "r.example", ImageTag = "x" }));
-        Assert.StartsWith("registry.k8s.io/etcd:3.5", Display.Image(Topology));
-        Assert.Equal("", Display.Image(Topology with { KubernetesVersion = "v9.9.9" }));
+        Assert.Equal("x", Display.ImageTag(Topology with { ImageTag = "x" }));
+        Assert.Equal("registry.k8s.io (default)", Display.ImageRepository(Topology));
+        Assert.StartsWith("3.5", Display.ImageTag(Topology));
+        Assert.Equal("", Display.ImageTag(Topology with { KubernetesVersion = "v9.9.9" }));
     }
 
     [Fact]

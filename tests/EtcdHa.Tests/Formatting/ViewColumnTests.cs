@@ -21,6 +21,12 @@ public sealed class ViewColumnTests
         Assert.Empty(unknown);
     }
 
+    // Details shows the error, or else the role and the version, so no property has its name.
+    [Fact]
+    public void No_value_is_labelled_with_another_name_than_its_property() => Assert.Equal(
+        ["Details"],
+        XDocument.Load(Path.Combine(Folder, "Views.xml")).Descendants("Column").Attributes("Label").Select(label => label.Value));
+
     // Member stays singular, because it binds to -Member of the next cmdlet.
     [Fact]
     public void Every_list_property_has_a_plural_name()

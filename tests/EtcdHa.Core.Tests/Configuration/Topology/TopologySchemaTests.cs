@@ -47,6 +47,28 @@ public sealed class TopologySchemaTests
         Assert.Equal(Enum.GetNames<EtcdHostKeyPolicy>(), Values(Definition("ssh"), "hostKeyPolicy"));
     }
 
+    // apiVersion and kind describe the file. FieldPath is the only value below valueFrom.
+    [Theory]
+    [InlineData(typeof(EtcdTopology), null, "apiVersion kind", "Path ImageName ImageDigest")]
+    [InlineData(typeof(EtcdMember), "member", "", "")]
+    [InlineData(typeof(EtcdKubeletOptions), "kubelet", "", "")]
+    [InlineData(typeof(EtcdNameValue), "nameValue", "", "")]
+    [InlineData(typeof(EtcdEnvironmentVariable), "variable", "valueFrom", "FieldPath")]
+    [InlineData(typeof(EtcdPatch), "patch", "", "")]
+    [InlineData(typeof(EtcdBackupScheduleSettings), "backupSchedule", "", "")]
+    [InlineData(typeof(EtcdBackupCopySettings), "backupCopy", "", "")]
+    [InlineData(typeof(EtcdSshSettings), "ssh", "", "")]
+    [InlineData(typeof(EtcdSshTarget), "sshTarget", "", "Password SudoPassword KeyPassphrase")]
+    public void Properties_have_the_names_of_the_fields(Type type, string? definition, string onlyInFile, string onlyInObject)
+    {
+        JsonSchema mapping = definition is null ? _schema : Definition(definition);
+        IEnumerable<string> fields = mapping.GetProperties()!.Keys.Except(onlyInFile.Split(' '));
+        IEnumerable<string> properties = type.GetProperties().Select(property => property.Name).Except(onlyInObject.Split(' '));
+
+        StringComparer anyCase = StringComparer.OrdinalIgnoreCase;
+        Assert.Equal(fields.Order(anyCase), properties.Order(anyCase), anyCase);
+    }
+
     private static void AssertFields(string[] expected, JsonSchema mapping)
     {
         IReadOnlyDictionary<string, JsonSchema> fields = mapping.GetProperties()!;

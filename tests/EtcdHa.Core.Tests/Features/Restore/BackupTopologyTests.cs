@@ -17,7 +17,7 @@ public sealed class BackupTopologyTests
     // A restore takes these fields from a backup, and its plan shows them. Each field of a topology must be in this list or in the next.
     private static readonly Dictionary<Type, string> Taken = new()
     {
-        [typeof(EtcdTopology)] = "Name Members KubernetesVersion KubeadmApiVersion ImageRepository ImageTag ImageName ImageDigest "
+        [typeof(EtcdTopology)] = "Name Members KubernetesVersion KubeadmApiVersion Image ImageRepository ImageTag ImageName ImageDigest "
             + "DataDir CertificatesDir ClientPort PeerPort MetricsPort EncryptionAlgorithm CertificateValidityPeriod "
             + "CaCertificateValidityPeriod "
             + "Kubelet ThroughSsh HealthCheckTimeout ExtraArgs ExtraEnvs OmitArgs Patches CisHardening ManagedBy Unmanaged "
