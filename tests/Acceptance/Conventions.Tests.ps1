@@ -81,6 +81,18 @@ Describe 'The cmdlets' {
     }
 }
 
+Describe 'The path of a topology file' {
+    BeforeAll { $topology | Export-EtcdTopology ./mocked.yaml }
+
+    It 'is converted for a plain mock' {
+        Mock Get-EtcdCluster { $Topology.Name }
+
+        Get-EtcdCluster ./mocked.yaml | Should -Be 'production'
+        Get-Item ./mocked.yaml | Get-EtcdCluster | Should -Be 'production'
+        Should -Invoke Get-EtcdCluster -Times 2 -Exactly -ParameterFilter { $Topology.Members.Count -eq 3 }
+    }
+}
+
 Describe 'Tab completion' {
     BeforeAll { $topology | Export-EtcdTopology ./etcd.yaml }
 

@@ -30,7 +30,7 @@ public sealed record EtcdTopology : ICompactJson
     /// <summary>
     /// The absolute path of the file that the topology was read from or first exported to, or null. Commands save their changes in it.
     /// </summary>
-    public string? Path { get => _path; init => _path = value; }
+    public string? Path { get => _path; init => _path = string.IsNullOrEmpty(value) ? null : value; }
 
     /// <summary>The staging folder on the workstation; null for the folder etcd-staging next to <see cref="Path"/>.</summary>
     public string? StagingDir { get => _stagingDir; init => _stagingDir = string.IsNullOrEmpty(value) ? null : value; }

@@ -38,9 +38,11 @@ internal sealed class TopologyFileWriter
 
         // "none" means that the cluster has no token. An omitted field means that a token will be generated.
         _yaml.Text(
-            0, "initialClusterToken", topology.InitialClusterToken ?? (topology.InitialClusterTokenGenerated ? null : TopologyFile.NoToken));
+            0, "initialClusterToken",
+            topology.InitialClusterToken ?? (topology.InitialClusterTokenGenerated ? null : TopologyFile.NoToken));
         _yaml.Flag(
-            0, "initialClusterTokenGenerated", topology is { InitialClusterToken: not null, InitialClusterTokenGenerated: true } ? true : null);
+            0, "initialClusterTokenGenerated",
+            topology is { InitialClusterToken: not null, InitialClusterTokenGenerated: true } ? true : null);
         _yaml.Text(0, "clusterId", topology.ClusterId);
         _yaml.Text(0, "clusterUid", topology.ClusterUid);
         _yaml.Flag(0, "memberListGuessed", topology.MemberListGuessed ? true : null);

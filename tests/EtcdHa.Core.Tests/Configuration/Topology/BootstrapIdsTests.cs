@@ -111,7 +111,8 @@ public sealed class BootstrapIdsTests
                 .ToString(CultureInfo.InvariantCulture));
         Assert.All(rows, row => Assert.Equal("http://127.0.0.1:2381", row.MetricsUrl));
         Assert.All(
-            MemberIdentities.Of(topology with { InitialClusterTokenGenerated = true }, null), row => Assert.Null(row.MemberId ?? row.ClusterId));
+            MemberIdentities.Of(topology with { InitialClusterTokenGenerated = true }, null),
+            row => Assert.Null(row.MemberId ?? row.ClusterId));
     }
 
     private static IReadOnlyList<string> Explain(EtcdTopology topology, params string?[] clusterIds) =>

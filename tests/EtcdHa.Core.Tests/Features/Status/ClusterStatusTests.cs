@@ -203,7 +203,7 @@ public sealed class ClusterStatusTests
     [Fact]
     public void A_topology_that_differs_from_the_member_list_names_the_refresh()
     {
-        Wording.Mentions(Summary(last => last with { Member = null }), "Import-EtcdCluster -Refresh");
+        Wording.Mentions(Summary(last => last with { Member = null }), "Import-EtcdCluster", "-Refresh");
         Assert.DoesNotContain("-Refresh", Summary(last => last), StringComparison.Ordinal);
     }
 
@@ -213,7 +213,7 @@ public sealed class ClusterStatusTests
         string summary = Summary(last => last with { PeerUrls = ["https://10.0.0.9:2380"] });
 
         Assert.Matches(@"\n  ok +infra2 +https://10\.0\.0\.9:2380 ", summary);
-        Wording.Mentions(summary, "DEGRADED", "https://10.0.0.8:2380", "Import-EtcdCluster -Refresh");
+        Wording.Mentions(summary, "DEGRADED", "https://10.0.0.8:2380", "Import-EtcdCluster", "-Refresh");
     }
 
     internal static EtcdClusterStatus Status(string members, string? name = null)

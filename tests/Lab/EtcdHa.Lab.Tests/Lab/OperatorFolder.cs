@@ -133,8 +133,7 @@ internal sealed class OperatorFolder : IDisposable
     public void RefreshAsAdvisedBy(string script)
     {
         string advice = Run(script).Errors[0].ErrorDetails.RecommendedAction;
-        int assignment = advice.IndexOf("$topology = ", StringComparison.Ordinal);
-        Succeed(advice[(assignment >= 0 ? assignment : advice.IndexOf("Import-EtcdTopology ", StringComparison.Ordinal))..]);
+        Succeed(advice[advice.IndexOf("Import-EtcdCluster '", StringComparison.Ordinal)..]);
     }
 
     /// <summary>Runs a script in a separate process, and kills that process as soon as a shell condition succeeds on the host.</summary>

@@ -51,7 +51,7 @@ internal sealed partial record CommandResult(IReadOnlyList<string> Lines, bool I
     }
 
     [GeneratedRegex(
-        @":\n {6}(?<command>\$topology = [^\n]*-Refresh[^\n]*)|\n  - (?!If )[^\n]*\n {6}(?!sudo )(?<command>[^<\n]+)(\n|$)",
+        @":\n {6}(?<command>Import-EtcdCluster '[^\n]*-Refresh[^\n]*)|\n  - (?!If )[^\n]*\n {6}(?!sudo )(?<command>[^<\n]+)(\n|$)",
         RegexOptions.None,
         1000)]
     private static partial Regex Recommendation();
