@@ -242,7 +242,7 @@
   </Table>
   <Table Type="EtcdQuorumMember" Wrap="true">
     <Column>Name</Column>
-    <Column Tone="true">ServingState</Column>
+    <Column Tone="true" Label="Health">ServingState</Column>
     <Column>IsLeader</Column>
     <Column>IsLearner</Column>
     <Column>Id</Column>
@@ -257,7 +257,7 @@
     <Column Align="Right">Healthy</Column>
     <Column Align="Right">Voters</Column>
     <Column As="Joined">Versions</Column>
-    <Column As="Date">CertificateNotAfter</Column>
+    <Column As="Date" Label="CertExpiry">CertificateNotAfter</Column>
     <Column>Reason</Column>
   </Table>
   <List Type="EtcdQuorum">

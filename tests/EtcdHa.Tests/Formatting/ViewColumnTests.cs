@@ -21,10 +21,10 @@ public sealed class ViewColumnTests
         Assert.Empty(unknown);
     }
 
-    // Details shows the error, or else the role and the version, so no property has its name.
+    // With the names of their properties, Health and CertExpiry would not fit 80 columns. Details combines several properties.
     [Fact]
-    public void No_value_is_labelled_with_another_name_than_its_property() => Assert.Equal(
-        ["Details"],
+    public void Only_three_columns_are_labelled_with_another_name_than_their_property() => Assert.Equal(
+        ["Health", "CertExpiry", "Details"],
         XDocument.Load(Path.Combine(Folder, "Views.xml")).Descendants("Column").Attributes("Label").Select(label => label.Value));
 
     // Member stays singular, because it binds to -Member of the next cmdlet.

@@ -35,7 +35,8 @@ public sealed class ExportBindingTests : CommandTest
     [InlineData("$topology = Import-EtcdTopology ./etcd-staging/topology.yaml;")]
     public void The_variable_and_a_file_in_another_folder_keep_the_staging_folder(string imported)
     {
-        Assert.Empty(Run(Stage + imported + "$topology | Export-EtcdTopology ./clusters/etcd.yaml").Warnings);
+        Run(Stage + imported);
+        Assert.Empty(Run("$topology | Export-EtcdTopology ./clusters/etcd.yaml").Warnings);
 
         Run("$ExecutionContext.SessionState.Path.SetLocation('clusters')");
         EtcdCertificateSet[] sets = All<EtcdCertificateSet>("$topology | New-EtcdCertificateSet; New-EtcdCertificateSet ./etcd.yaml");
