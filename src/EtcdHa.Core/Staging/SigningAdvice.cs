@@ -26,7 +26,7 @@ internal static class SigningAdvice
             // A restore on a new workstation has not created the topology file yet.
             EtcdTopology bare = desired with { ServerCertSans = [], PeerCertSans = [], ExtraArgs = [] };
             return new CommandLine($"New-EtcdTopology {Describe(bare, desired, members)} -KubernetesVersion {desired.KubernetesVersion}")
-                .Append($"-EncryptionAlgorithm {desired.KeyAlgorithm.KubeadmName()} | {cmdlet} {arguments}")
+                .Append($"-EncryptionAlgorithm {desired.EncryptionAlgorithm.KubeadmName()} | {cmdlet} {arguments}")
                 .Append($"-StagingPath {CommandText.Quote(folder.Path)}").WithPaths(folder.Path);
         }
     }

@@ -28,7 +28,7 @@ internal sealed record NamedEndpoint(EtcdMember Member, string Name, int Port)
         {
             // A pod's hostAliases are not visible on its host.
             bool mayBeAlias = topology.Members.SelectMany(one => one.Patches).Concat(topology.Patches)
-                .Any(patch => patch.Content.Contains("hostAliases", StringComparison.Ordinal));
+                .Any(patch => patch.Patch.Contains("hostAliases", StringComparison.Ordinal));
             yield return new(member, name, member.EffectivePeerPort(topology))
             {
                 IsRequired = !mayBeAlias,

@@ -118,7 +118,7 @@ internal static partial class TopologyRules
         if (topology.InitialClusterToken is null)
         {
             // The token of a cluster that exists cannot be changed, so the warning would only be repeated by every command.
-            if (!topology.IsTokenGenerated && topology.ClusterId is null && topology.ManagedBy == EtcdManager.EtcdHa)
+            if (!topology.InitialClusterTokenGenerated && topology.ClusterId is null && topology.ManagedBy == EtcdManager.EtcdHa)
             {
                 warnings.Add(
                     "The topology has no initial-cluster-token. A cluster that is rebuilt on the same addresses gets the same member and "

@@ -148,7 +148,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     public Task CreateCaAsync(CancellationToken cancellationToken) => _rotation.BeginAsync(
-        context.Topology with { KeyAlgorithm = request.KeyAlgorithm ?? context.Topology.KeyAlgorithm }, context.Clock.GetUtcNow(),
+        context.Topology with { EncryptionAlgorithm = request.KeyAlgorithm ?? context.Topology.EncryptionAlgorithm }, context.Clock.GetUtcNow(),
         cancellationToken, request.NewCa);
 
     /// <summary>

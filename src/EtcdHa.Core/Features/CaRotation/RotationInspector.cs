@@ -133,7 +133,7 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
         [
             .. supplied.Warnings(pem, isNew: true),
             .. NewCaRules.Warnings(ca, current, kubernetesCas),
-            .. CertificateChecks.CaWarnings(described, context.Topology.CertificateValidity, context.Clock.GetUtcNow()),
+            .. CertificateChecks.CaWarnings(described, context.Topology.CertificateValidityPeriod, context.Clock.GetUtcNow()),
         ];
         foreach (string warning in warnings)
         {

@@ -36,7 +36,7 @@ internal static class MemberAddresses
             {
                 Address = addresses[0],
                 DnsName = member.DnsName ?? name,
-                SshTarget = member.SshTargetOrDefault(),
+                Ssh = member.SshTargetOrDefault(),
             });
         }
 

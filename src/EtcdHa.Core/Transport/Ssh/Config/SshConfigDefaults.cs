@@ -93,7 +93,7 @@ internal sealed class SshConfigDefaults(SshConfig config, SshConfigQuery query)
         Func<string, string> expand)
     {
         bool isUsers = target.ConfigFile is null;
-        SshConfigQuery query = new(target.HostName, userName, environment.UserName, environment.HomeDirectory)
+        SshConfigQuery query = new(target.Host, userName, environment.UserName, environment.HomeDirectory)
         {
             Variable = environment.Variable,
             LocalHost = environment.LocalHost,

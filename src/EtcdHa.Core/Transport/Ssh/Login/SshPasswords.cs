@@ -30,7 +30,7 @@ internal sealed class SshPasswords
     public bool HasSharedPassword => _accounts.Any(account => account.Key.OnlyHost is null && account.Value.Password is not null);
 
     /// <summary>From now on, this host gets only a password that the operator types for it.</summary>
-    /// <param name="name">The <see cref="EtcdSshTarget.HostName"/> of a host that the operator has not chosen.</param>
+    /// <param name="name">The <see cref="EtcdSshTarget.Host"/> of a host that the operator has not chosen.</param>
     public void KeepApart(string name) => _apart[IpLiteral.Canonical(name)] = true;
 
     /// <summary>Equal passwords have the same trial, also if they are different objects.</summary>

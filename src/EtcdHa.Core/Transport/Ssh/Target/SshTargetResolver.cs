@@ -59,7 +59,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
         // The user name of the cmdlet's credential overrides the settings, unless the host's SSH target has its own password.
         bool isGivenUser = own.Password is null && given.Password is not null;
-        string? chosenUser = (isGivenUser ? given.UserName : null) ?? own.UserName ?? shared.UserName;
+        string? chosenUser = (isGivenUser ? given.UserName : null) ?? own.User ?? shared.User;
         SshNames.CheckUser(chosenUser);
         IReadOnlyList<EtcdSshTarget>? hops = own.JumpHost ?? shared.JumpHost;
         SshConfigDefaults config = SshConfigDefaults.Read(environment, own, chosenUser, own.Port ?? shared.Port, Commands, _paths.Expand);
