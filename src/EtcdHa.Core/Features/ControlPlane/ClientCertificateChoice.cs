@@ -57,7 +57,9 @@ internal sealed class ClientCertificateChoice(ClusterContext context, HostSessio
             ?? Issue(member)
             ?? await ReadFromMembersAsync(member, cancellationToken)
             ?? throw Issuer.KeyMissing(Topology, session.HostName, [Name], [member]);
-        if (requirement.ReplacesOwn && client.Member is not null)
+
+        // A rotation has just reissued the staged certificate, which only looks older because it is backdated.
+        if (requirement is { ReplacesOwn: true, Issuer: null } && client.Member is not null)
         {
             await RefuseOlderAsync(client, onHost, cancellationToken);
         }

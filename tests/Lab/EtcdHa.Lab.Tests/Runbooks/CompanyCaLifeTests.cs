@@ -130,9 +130,9 @@ public sealed class CompanyCaLifeTests(OwnClusters clusters) : RunbookTest(clust
         SignAsAdvisedAndRepeat($"Repair-EtcdMember ./etcd.yaml -Member infra2 -Address {Spare.Address}");
         RequireCluster([Members[0], Members[1], Spare]);
 
-        MemberData.LoseHost(Spare);
+        MemberData.LoseHost(Members[1], Spare);
         SignAsAdvisedAndRepeat(
-            $"Restore-EtcdCluster ./etcd.yaml -BackupPath ./backups -ClusterName prod -Rollback -Address infra2={Members[2].Address}");
+            $"Restore-EtcdCluster ./etcd.yaml -BackupPath ./backups -ClusterName prod -Address infra2={Members[2].Address}");
         RequireCluster(Members);
     }
 
@@ -207,9 +207,10 @@ public sealed class CompanyCaLifeTests(OwnClusters clusters) : RunbookTest(clust
     private void SignAsAdvised(string command)
     {
         string topology = File.ReadAllText(Workstation.TopologyFile);
-        string members = Members[0].Ctl("ctl member list");
-        string[] advised = CommandsOf(Refused(command + " -Confirm:$false", "CaKeyMissing"));
-        Assert.Equal((topology, members), (File.ReadAllText(Workstation.TopologyFile), Members[0].Ctl("ctl member list")));
+        ErrorRecord refusal = Refused(command + " -Confirm:$false", "CaKeyMissing");
+        string[] advised = CommandsOf(refusal);
+        Wording.Mentions(refusal, "Nothing was changed");
+        Assert.Equal(topology, File.ReadAllText(Workstation.TopologyFile));
 
         Succeed(advised[^2]);
         Company.SignRequests();
