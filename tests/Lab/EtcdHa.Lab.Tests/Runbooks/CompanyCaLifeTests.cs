@@ -13,6 +13,9 @@ public sealed class CompanyCaLifeTests(OwnClusters clusters) : RunbookTest(clust
     private const string Passphrase = "-Passphrase (ConvertTo-SecureString secret -AsPlainText)";
     private const string ToNext = $"{Rotate} -CertificatePath ./next.pfx {Passphrase}";
 
+    // The writer's connections are too short for the rotation to attribute them to the control plane host.
+    private string WriterIsKnown => $"$PSDefaultParameterValues['Update-EtcdCertificateAuthority:KnownClient'] = '{ControlPlane.Address}'";
+
     private CompanyPki Company => field ??= new(Workstation.Folder);
 
     [LabFact]
@@ -165,6 +168,7 @@ public sealed class CompanyCaLifeTests(OwnClusters clusters) : RunbookTest(clust
     private IDisposable StartWriter()
     {
         Succeed($"Import-EtcdCluster ./etcd.yaml -AddControlPlane ubuntu@{ControlPlane.Address}");
+        Succeed(WriterIsKnown);
         string addresses = string.Join(' ', Members.Select(host => host.Address));
         ControlPlane.Write("/run/writer.sh", $$"""
             cd {{Pki}}
@@ -224,6 +228,7 @@ public sealed class CompanyCaLifeTests(OwnClusters clusters) : RunbookTest(clust
             Import-Module '{BuiltModule.Manifest}'
             {RealStabilityPeriodAttribute.Script}
             Set-Location '{Workstation.Folder}'
+            {WriterIsKnown}
             {script}
             """);
         using Process process = Pwsh.Start("-File", path);
