@@ -378,7 +378,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
 
         // -SharePassword also covers a password that is typed later.
         bool GetsPassword(EtcdMember member) => SharePassword
-            || (Credential?.Password ?? SudoPassword ?? member.SshTarget?.Password ?? member.SshTarget?.SudoPassword) is not null;
+            || (Credential?.Password ?? SudoPassword ?? member.Ssh?.Password ?? member.Ssh?.SudoPassword) is not null;
 
         async Task<bool> ConfirmPasswordAsync(IReadOnlyList<string> hosts)
         {

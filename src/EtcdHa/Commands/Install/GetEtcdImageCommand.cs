@@ -120,7 +120,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     private protected override async Task ProcessRecordAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
         using SshConnectionLease connections = SshConnectionLease.Unshared();
-        ISshConnector connector = connections.Connector(pipeline, [From.HostName]);
+        ISshConnector connector = connections.Connector(pipeline, [From.Host]);
         ResolvedSshTarget target = new SshTargetResolver(SshEnvironment.Current(), stopping: WorkToken).Resolve(From);
         foreach (string? version in (string?[]?)KubernetesVersion ?? [null])
         {

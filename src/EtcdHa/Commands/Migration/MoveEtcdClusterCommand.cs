@@ -93,7 +93,7 @@ public sealed class MoveEtcdClusterCommand : ProcedureCommand
 
     private EtcdMember[] Resolved => field ??= MemberAddresses.Resolve(NewMember);
 
-    private protected override IEnumerable<string?> NamedHosts => NewMember.Select(member => member.SshTargetOrDefault().HostName);
+    private protected override IEnumerable<string?> NamedHosts => NewMember.Select(member => member.SshTargetOrDefault().Host);
 
     private protected override string Activity => "Migrating the cluster";
 

@@ -213,7 +213,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         members = [.. members.GroupBy(w => (w.Topology, w.StagingPath))
             .SelectMany(g => g.OrderBy(w => g.Key.Topology.Members.ToList().IndexOf(w.Member)))];
         IEnumerable<string> listed = members.SelectMany(work => ListedHosts.NamesIn(work.Topology));
-        using SilentHosts connector = new(Connections.Connector(pipeline, From is null ? listed : listed.Append(From.HostName)));
+        using SilentHosts connector = new(Connections.Connector(pipeline, From is null ? listed : listed.Append(From.Host)));
         SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase, WorkToken);
         var route = new EtcdRoute(connector.ForOptionalHosts(), targets)
         {

@@ -446,7 +446,7 @@ public sealed class TopologyRulesTests
     {
         Assert.Contains(
             Accepted(t => t with { InitialClusterToken = null }), w => w.Contains("initial-cluster-token", StringComparison.Ordinal));
-        Assert.Empty(Accepted(t => t with { InitialClusterToken = null, IsTokenGenerated = true }));
+        Assert.Empty(Accepted(t => t with { InitialClusterToken = null, InitialClusterTokenGenerated = true }));
         Assert.Empty(Accepted(t => t with { InitialClusterToken = null, ClusterId = "88eb37b11ee1aad3" }));
     }
 

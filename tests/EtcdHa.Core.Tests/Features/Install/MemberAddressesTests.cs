@@ -17,7 +17,7 @@ public sealed class MemberAddressesTests
 
         Assert.Equal(
             (address, "etcd0.example.com", "Etcd0.example.com"),
-            (resolved[0].Address, resolved[0].DnsName, resolved[0].SshTarget?.HostName));
+            (resolved[0].Address, resolved[0].DnsName, resolved[0].Ssh?.Host));
         Assert.Same(Members[1], resolved[1]);
     }
 

@@ -479,7 +479,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
         int without = await CountRequestsAsync();
         for (int day = 1; day <= 3; day++)
         {
-            string database = $"{Cluster.Topology.DataDirectory}.2026010{day}T000000Z/member/snap/db";
+            string database = $"{Cluster.Topology.DataDir}.2026010{day}T000000Z/member/snap/db";
             Cluster.Host.Write(database, "");
             await File.WriteAllBytesAsync(Cluster.Host[database], Snapshot[..^32], Token);
         }

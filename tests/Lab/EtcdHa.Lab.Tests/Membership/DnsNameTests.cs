@@ -95,7 +95,7 @@ public sealed partial class DnsNameTests(OwnClusters clusters) : IDisposable
             Hosts.Take(3).Select(host => $"{host.Address} {host}.etcd.test"),
             folder.Succeed("(T).Members | ForEach-Object { \"$($_.Address) $($_.DnsName)\" }").As<string>());
         folder.Succeed("T | Import-EtcdCluster -Refresh; T | Backup-EtcdCluster ./backups");
-        Assert.Equal(3, Status(folder).Quorum.Serving);
+        Assert.Equal(3, Status(folder).Quorum.Healthy);
 
         // etcd keeps its connections, so the members stay healthy.
         PointRunningPeersAt(Hosts[3]);
