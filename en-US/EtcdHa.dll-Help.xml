@@ -150,7 +150,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -312,7 +312,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -469,7 +469,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -725,7 +725,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -900,7 +900,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -1069,7 +1069,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -1298,7 +1298,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -1465,7 +1465,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -1634,7 +1634,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -1865,7 +1865,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -2022,7 +2022,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -2264,7 +2264,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -2397,7 +2397,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -2532,7 +2532,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -2751,7 +2751,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -2862,7 +2862,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -3083,7 +3083,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -3216,7 +3216,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -3490,7 +3490,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -3659,7 +3659,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -3828,7 +3828,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -4104,7 +4104,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -4272,7 +4272,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -4441,7 +4441,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -4692,7 +4692,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -4861,7 +4861,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -5419,6 +5419,8 @@
       <maml:para>Unless you use -NoSchema, the cmdlet also writes the JSON schema etcd-topology.schema.json to the same folder. Text editors can use the schema to validate the YAML file.</maml:para>
       <maml:para>If the YAML file already exists and describes the same topology, it is not changed. If the file describes a different topology, use -Force to update it. The cmdlet then edits the file in place and keeps the file's comments and line endings.</maml:para>
       <maml:para>If the file describes the same cluster, it keeps what commands have recorded and the topology lacks: the cluster's ID, UID and token, the CA key host, the control plane hosts and the backup schedule. If -Force replaces the identity, a warning shows the old one.</maml:para>
+      <maml:para>If the topology has no file yet, this file becomes its Path. Later commands that get the same variable record the cluster's identity and their changes in the file. A topology that already has a file keeps it, and the export is only a copy.</maml:para>
+      <maml:para>If the topology already uses a staging folder that is not next to the file, the file's field stagingDir names that folder.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -6033,7 +6035,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -6120,7 +6122,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -6342,7 +6344,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -6488,7 +6490,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -6635,7 +6637,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -6883,7 +6885,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7016,7 +7018,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7163,7 +7165,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -7756,7 +7758,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7921,7 +7923,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -8104,7 +8106,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -8342,7 +8344,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -8465,7 +8467,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -8770,7 +8772,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet changes nothing. It inspects all hosts in parallel, with one SSH connection and one round trip per host. It compares each host with the state that the following cmdlets would produce: New-EtcdKubeadmConfig, New-EtcdCertificateSet, Install-EtcdKubeletService, Copy-EtcdMemberFiles and Install-EtcdStaticPod. The cmdlet returns a plan that has one step for each necessary change. The plan also warns about known advisories for the etcd version.</maml:para>
+      <maml:para>The cmdlet changes nothing. It inspects all hosts in parallel, with one SSH connection and one round trip per host. It compares each host with the state that the following cmdlets would produce: New-EtcdKubeadmConfig, New-EtcdCertificateSet, Install-EtcdKubeletService, Copy-EtcdMemberFiles and Install-EtcdStaticPod. The cmdlet returns a plan that has one step for each necessary change. For a new cluster, the plan also lists known advisories for the etcd version.</maml:para>
       <maml:para>Each step shows the host, the path or systemd unit to change, and the reason for the change. For a file, the step shows the hash, owner and mode before and after the change. For a text file that will be replaced, the step also shows a diff. A step also shows whether it restarts a systemd unit or a running etcd, and how it affects the quorum.</maml:para>
       <maml:para>The plan contains only the hashes of keys and certificates, not their content. A key or certificate that does not exist yet has no hash. For a new cluster, the cmdlet generates the initial-cluster-token and stores it in the plan.</maml:para>
       <maml:para>If a host cannot be inspected or fails a check, the cmdlet reports an error for that host and returns no plan. To get a plan without that host, select the other members with -Member. To make the changes, run Install-EtcdCluster.</maml:para>
@@ -8895,7 +8897,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9018,7 +9020,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -9233,7 +9235,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9356,7 +9358,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -9644,7 +9646,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Before you run this cmdlet, create certificate signing requests with New-EtcdCertificateRequest and have your CA sign them. Also import the CA certificate with Import-EtcdCertificateAuthority. The files with the signed certificates must be in PEM format. A file can have any name and can contain several certificates. The cmdlet uses each certificate's public key to find the matching request.</maml:para>
+      <maml:para>Before you run this cmdlet, create certificate signing requests with New-EtcdCertificateRequest and have your CA sign them. Also import the CA certificate with Import-EtcdCertificateAuthority. The signed certificates can be PEM, DER, PKCS#7 (.p7b) or PKCS#12 (.pfx) files. A file can have any name and can contain several certificates. The cmdlet uses each certificate's public key to find the matching request. It leaves out CA certificates and private keys.</maml:para>
       <maml:para>A certificate must be signed by the CA in the staging folder and be currently valid. It must also have the names and extended key usages that the topology requires. If a certificate does not meet these requirements, an error lists every problem, and no file is imported.</maml:para>
       <maml:para>If a member has all four of its certificates after the import, the cmdlet returns an EtcdCertificateSet for that member, as New-EtcdCertificateSet does. If a member still lacks certificates, the cmdlet returns the imported certificates and warns about the missing ones.</maml:para>
     </maml:description>
@@ -9666,7 +9668,7 @@
         <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="False" position="1" aliases="none">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The paths of the signed certificates, in PEM format. Wildcards are allowed.</maml:para>
+            <maml:para>The paths of the signed certificates. Wildcards are allowed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -9686,6 +9688,30 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+          <maml:name>Passphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>NewMember</maml:name>
+          <maml:description>
+            <maml:para>Members that the topology does not list yet, or lists with another address or other SANs. The cmdlet processes only these members, and does not change the topology. The error CaKeyMissing shows the value to use.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdMember[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
@@ -9701,7 +9727,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9770,6 +9796,30 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+          <maml:name>Passphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>NewMember</maml:name>
+          <maml:description>
+            <maml:para>Members that the topology does not list yet, or lists with another address or other SANs. The cmdlet processes only these members, and does not change the topology. The error CaKeyMissing shows the value to use.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdMember[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
@@ -9785,7 +9835,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9822,7 +9872,7 @@
         <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="False" position="0" aliases="none">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The paths of the signed certificates, in PEM format. Wildcards are allowed.</maml:para>
+            <maml:para>The paths of the signed certificates. Wildcards are allowed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -9854,6 +9904,30 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+          <maml:name>Passphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>NewMember</maml:name>
+          <maml:description>
+            <maml:para>Members that the topology does not list yet, or lists with another address or other SANs. The cmdlet processes only these members, and does not change the topology. The error CaKeyMissing shows the value to use.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdMember[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
@@ -9869,7 +9943,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9918,7 +9992,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="1" aliases="none">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The paths of the signed certificates, in PEM format. Wildcards are allowed.</maml:para>
+          <maml:para>The paths of the signed certificates. Wildcards are allowed.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -9951,6 +10025,30 @@
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+        <maml:name>Passphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>NewMember</maml:name>
+        <maml:description>
+          <maml:para>Members that the topology does not list yet, or lists with another address or other SANs. The cmdlet processes only these members, and does not change the topology. The error CaKeyMissing shows the value to use.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
@@ -9966,7 +10064,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -10097,7 +10195,8 @@
       <maml:para>The certificate must be a CA that is allowed to sign certificates, is currently valid, and has an RSA or ECDSA key. The private key must match the certificate. kubeadm does not check these requirements.</maml:para>
       <maml:para>Every client certificate from this CA has full access to etcd, including all Secrets. Use a subordinate CA for each cluster, and never a CA that also signs for other systems. See about_EtcdHa_TrustedCas.</maml:para>
       <maml:para>If the file has a chain, etcd trusts only one certificate: the one that matches the key, or else the lowest of the chain. A warning names the others. If several certificates qualify, the cmdlet refuses. If the staging folder is that of an existing cluster that already trusts the CA, the cluster's other CAs stay trusted too.</maml:para>
-      <maml:para>If you omit -KeyPath and -Key, the CA is treated as an external CA. You must then have the members' certificates signed outside EtcdHa.</maml:para>
+      <maml:para>The files can be PEM, DER, PKCS#7 (.p7b) or PKCS#12 (.pfx). No certificate store or keychain is used.</maml:para>
+      <maml:para>If you omit -KeyPath and -Key, the cmdlet uses the key in the certificate's file. If that file has none, the CA is treated as an external CA. You must then have the members' certificates signed outside EtcdHa.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -10105,7 +10204,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="Path, CaPath">
           <maml:name>CertificatePath</maml:name>
           <maml:description>
-            <maml:para>The path of the CA certificate, in PEM format. The file may also have the chain.</maml:para>
+            <maml:para>The path of the CA certificate (PEM, DER, .p7b or .pfx). The file may also have the chain and the key.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10117,11 +10216,23 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="none">
           <maml:name>KeyPath</maml:name>
           <maml:description>
-            <maml:para>The path of the CA's unencrypted private key, in PEM format (PKCS#1, SEC1 or PKCS#8).</maml:para>
+            <maml:para>The path of the CA's private key (PEM, DER or .pfx).</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+          <maml:name>Passphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -10189,7 +10300,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="Path, CaPath">
           <maml:name>CertificatePath</maml:name>
           <maml:description>
-            <maml:para>The path of the CA certificate, in PEM format. The file may also have the chain.</maml:para>
+            <maml:para>The path of the CA certificate (PEM, DER, .p7b or .pfx). The file may also have the chain and the key.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10202,6 +10313,18 @@
           <maml:name>Key</maml:name>
           <maml:description>
             <maml:para>The text of the CA's key file, for example from Get-Secret. The key is written to the staging folder. See about_EtcdHa_Secrets.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+          <maml:name>Passphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
           <dev:type>
@@ -10273,7 +10396,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="Path, CaPath">
         <maml:name>CertificatePath</maml:name>
         <maml:description>
-          <maml:para>The path of the CA certificate, in PEM format. The file may also have the chain.</maml:para>
+          <maml:para>The path of the CA certificate (PEM, DER, .p7b or .pfx). The file may also have the chain and the key.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -10285,7 +10408,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="none">
         <maml:name>KeyPath</maml:name>
         <maml:description>
-          <maml:para>The path of the CA's unencrypted private key, in PEM format (PKCS#1, SEC1 or PKCS#8).</maml:para>
+          <maml:para>The path of the CA's private key (PEM, DER or .pfx).</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -10298,6 +10421,18 @@
         <maml:name>Key</maml:name>
         <maml:description>
           <maml:para>The text of the CA's key file, for example from Get-Secret. The key is written to the staging folder. See about_EtcdHa_Secrets.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+        <maml:name>Passphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
         <dev:type>
@@ -10398,6 +10533,14 @@
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: Import a CA that Windows has exported ----------</maml:title>
+        <dev:code>Import-EtcdCertificateAuthority ./etcd-ca.pfx -Passphrase (Read-Host -AsSecureString) -Topology ./etcd.yaml</dev:code>
+        <dev:remarks>
+          <maml:para>Imports the CA and its key, and leaves out the CAs above it.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
@@ -10477,7 +10620,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
+            <maml:para>The staging folder to create. The default is the topology's stagingDir, or the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10501,7 +10644,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>IncludeCaKey</maml:name>
           <maml:description>
-            <maml:para>Also copies the CA's private key from the host that has it.</maml:para>
+            <maml:para>Also copies the CA's private key from the host that has it. If you specify a topology without -Refresh, and its staging folder exists, the cmdlet refreshes only that folder. Your edits in the topology file are kept.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10632,7 +10775,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
+            <maml:para>The staging folder to create. The default is the topology's stagingDir, or the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10752,7 +10895,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
+            <maml:para>The staging folder to create. The default is the topology's stagingDir, or the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10788,7 +10931,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>IncludeCaKey</maml:name>
           <maml:description>
-            <maml:para>Also copies the CA's private key from the host that has it.</maml:para>
+            <maml:para>Also copies the CA's private key from the host that has it. If you specify a topology without -Refresh, and its staging folder exists, the cmdlet refreshes only that folder. Your edits in the topology file are kept.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10952,7 +11095,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
+            <maml:para>The staging folder to create. The default is the topology's stagingDir, or the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10964,7 +11107,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>IncludeCaKey</maml:name>
           <maml:description>
-            <maml:para>Also copies the CA's private key from the host that has it.</maml:para>
+            <maml:para>Also copies the CA's private key from the host that has it. If you specify a topology without -Refresh, and its staging folder exists, the cmdlet refreshes only that folder. Your edits in the topology file are kept.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11155,7 +11298,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
+          <maml:para>The staging folder to create. The default is the topology's stagingDir, or the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -11191,7 +11334,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>IncludeCaKey</maml:name>
         <maml:description>
-          <maml:para>Also copies the CA's private key from the host that has it.</maml:para>
+          <maml:para>Also copies the CA's private key from the host that has it. If you specify a topology without -Refresh, and its staging folder exists, the cmdlet refreshes only that folder. Your edits in the topology file are kept.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11533,11 +11676,11 @@
       <command:verb>Install</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Installs a cluster, or makes an existing cluster match its topology.</maml:para>
+        <maml:para>Installs a cluster, or applies a changed topology to an existing cluster.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet runs the host checks of Test-EtcdHost, summarizes its plan, and prompts for confirmation, unless you specify -Confirm:$false. It then makes the planned changes, verifies every installed file and waits until etcd is healthy. With -WhatIf, the cmdlet shows the same details as Get-EtcdPlan, and changes nothing.</maml:para>
+      <maml:para>The cmdlet runs the host checks of Test-EtcdHost, summarizes its plan, and prompts for confirmation, unless you specify -Confirm:$false. It then makes the planned changes, verifies every installed file and waits until etcd is healthy. With -WhatIf, the cmdlet shows every change to a file, as Get-EtcdPlan does, and changes nothing.</maml:para>
       <maml:para>If the cluster already matches the topology, the cmdlet only verifies the installed files and the cluster's health.</maml:para>
       <maml:para>If the installation fails on one host, it continues on the other hosts, but no running member is restarted. Run the cmdlet again to resume the installation. If a member does not become healthy, the error includes the last lines of that member's etcd log.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property has an EtcdEndpointHealth object for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
@@ -11719,7 +11862,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -11924,7 +12067,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -12163,7 +12306,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -12308,7 +12451,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -12578,7 +12721,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -12747,7 +12890,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -13045,7 +13188,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -13238,7 +13381,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -13469,7 +13612,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -13580,7 +13723,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -13826,7 +13969,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -13982,7 +14125,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -14163,7 +14306,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -14384,7 +14527,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -14517,7 +14660,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -14638,7 +14781,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -14687,7 +14830,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -14793,6 +14936,7 @@
       <maml:para>Each member needs four certificates. For each certificate, the cmdlet writes a .csr file (PKCS#10) to the member's subfolder of the staging folder. Each request has the subject, SANs and key usages that kubeadm would use. The private keys stay in the staging folder.</maml:para>
       <maml:para>After the CA has signed the requests, import the certificates with Import-EtcdCertificate. You must also import the CA certificate: run Import-EtcdCertificateAuthority without -KeyPath. You can import the CA certificate before or after you create the requests.</maml:para>
       <maml:para>Existing keys and requests are kept if they are valid. An existing request is invalid if its SANs differ from the topology, or if its private key is missing or does not match the request. For an invalid request, the cmdlet reports an error that names the file and lists what is wrong. With -Reissue, the cmdlet instead creates a new key and request, and removes the certificate that was issued for the old key.</maml:para>
+      <maml:para>An imported cluster needs -Reissue, because its keys are only on the hosts. The hosts are not changed.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -14820,6 +14964,18 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>NewMember</maml:name>
+          <maml:description>
+            <maml:para>Members that the topology does not list yet, or lists with another address or other SANs. The cmdlet processes only these members, and does not change the topology. The error CaKeyMissing shows the value to use.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdMember[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
@@ -14835,7 +14991,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -14893,6 +15049,18 @@
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>NewMember</maml:name>
+        <maml:description>
+          <maml:para>Members that the topology does not list yet, or lists with another address or other SANs. The cmdlet processes only these members, and does not change the topology. The error CaKeyMissing shows the value to use.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
@@ -14908,7 +15076,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -15065,7 +15233,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15138,7 +15306,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -15310,7 +15478,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
+            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15452,7 +15620,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15525,7 +15693,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
         <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
+          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -15669,7 +15837,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -16299,7 +16467,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -16382,7 +16550,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -16479,7 +16647,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -16639,7 +16807,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="1" aliases="IPAddress, HostAddress, IP">
           <maml:name>Address</maml:name>
           <maml:description>
-            <maml:para>The IPv4 or IPv6 address that other members and clients use to reach the host. etcd listens only on IP addresses; for a DNS name, use -DnsName. A loopback address is valid only if all members have one, for a demonstration without hosts.</maml:para>
+            <maml:para>The IPv4 or IPv6 address that other members and clients use to reach the host. A DNS name is looked up once, on this computer, and becomes the default of -DnsName and -SshTarget. A loopback address is valid only if all members have one, for a demonstration without hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -16651,7 +16819,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>DnsName</maml:name>
           <maml:description>
-            <maml:para>The DNS name to use in the member's advertised URLs, in etcd's initial-cluster argument, and in the member's certificates. Peers, clients and the workstation must be able to resolve the name. By default, the member's IP address is used instead.</maml:para>
+            <maml:para>The DNS name to use in the member's advertised URLs, in etcd's initial-cluster argument, and in the member's certificates. Peers and clients must be able to resolve the name. By default, the member's IP address is used instead.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -16660,7 +16828,7 @@
           </dev:type>
           <dev:defaultValue>the address</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="Ssh">
           <maml:name>SshTarget</maml:name>
           <maml:description>
             <maml:para>The SSH target of the host, as [user@]host[:port] or an object from New-EtcdSshTarget. The default is the member's address with the SSH settings of the topology.</maml:para>
@@ -16798,7 +16966,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="1" aliases="IPAddress, HostAddress, IP">
         <maml:name>Address</maml:name>
         <maml:description>
-          <maml:para>The IPv4 or IPv6 address that other members and clients use to reach the host. etcd listens only on IP addresses; for a DNS name, use -DnsName. A loopback address is valid only if all members have one, for a demonstration without hosts.</maml:para>
+          <maml:para>The IPv4 or IPv6 address that other members and clients use to reach the host. A DNS name is looked up once, on this computer, and becomes the default of -DnsName and -SshTarget. A loopback address is valid only if all members have one, for a demonstration without hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -16822,7 +16990,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>DnsName</maml:name>
         <maml:description>
-          <maml:para>The DNS name to use in the member's advertised URLs, in etcd's initial-cluster argument, and in the member's certificates. Peers, clients and the workstation must be able to resolve the name. By default, the member's IP address is used instead.</maml:para>
+          <maml:para>The DNS name to use in the member's advertised URLs, in etcd's initial-cluster argument, and in the member's certificates. Peers and clients must be able to resolve the name. By default, the member's IP address is used instead.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -16831,7 +16999,7 @@
         </dev:type>
         <dev:defaultValue>the address</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="Ssh">
         <maml:name>SshTarget</maml:name>
         <maml:description>
           <maml:para>The SSH target of the host, as [user@]host[:port] or an object from New-EtcdSshTarget. The default is the member's address with the SSH settings of the topology.</maml:para>
@@ -17269,7 +17437,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ConfigFile</maml:name>
           <maml:description>
-            <maml:para>The OpenSSH configuration file to read for this host. Specify the word "none" to read no file. EtcdHa uses only the keywords in the file that control connecting and logging in. If the file sets an unsupported keyword for this host, such as ProxyCommand, EtcdHa reports an error.</maml:para>
+            <maml:para>The OpenSSH configuration file to read for this host. Specify the word "none" to read no file. EtcdHa uses only the keywords in the file that control connecting and logging in. It runs no command from this file. ProxyCommand, Match exec and KnownHostsCommand work only in ~/.ssh/config, the system's ssh_config, and the files that they include.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -17500,7 +17668,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ConfigFile</maml:name>
         <maml:description>
-          <maml:para>The OpenSSH configuration file to read for this host. Specify the word "none" to read no file. EtcdHa uses only the keywords in the file that control connecting and logging in. If the file sets an unsupported keyword for this host, such as ProxyCommand, EtcdHa reports an error.</maml:para>
+          <maml:para>The OpenSSH configuration file to read for this host. Specify the word "none" to read no file. EtcdHa uses only the keywords in the file that control connecting and logging in. It runs no command from this file. ProxyCommand, Match exec and KnownHostsCommand work only in ~/.ssh/config, the system's ssh_config, and the files that they include.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -17642,7 +17810,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -17703,7 +17871,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -17837,7 +18005,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an object from New-EtcdMember, or as a hashtable or CSV row of New-EtcdMember parameters. The first member's host gets the CA's private key, unless you use -CaKeyHost or -ExcludeCaKey.</maml:para>
+            <maml:para>The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an object from New-EtcdMember, or as a hashtable or CSV row of New-EtcdMember parameters. The first member's host gets the CA's private key, unless you use -CaKeyHost or -ExcludeCaKey. If the address is a DNS name, as in infra0=etcd0.example.com, the member's URLs get the name, and etcd listens on the IP address that this computer finds for it.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
           <dev:type>
@@ -18336,7 +18504,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an object from New-EtcdMember, or as a hashtable or CSV row of New-EtcdMember parameters. The first member's host gets the CA's private key, unless you use -CaKeyHost or -ExcludeCaKey.</maml:para>
+            <maml:para>The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an object from New-EtcdMember, or as a hashtable or CSV row of New-EtcdMember parameters. The first member's host gets the CA's private key, unless you use -CaKeyHost or -ExcludeCaKey. If the address is a DNS name, as in infra0=etcd0.example.com, the member's URLs get the name, and etcd listens on the IP address that this computer finds for it.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
           <dev:type>
@@ -18834,7 +19002,7 @@
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an object from New-EtcdMember, or as a hashtable or CSV row of New-EtcdMember parameters. The first member's host gets the CA's private key, unless you use -CaKeyHost or -ExcludeCaKey.</maml:para>
+          <maml:para>The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an object from New-EtcdMember, or as a hashtable or CSV row of New-EtcdMember parameters. The first member's host gets the CA's private key, unless you use -CaKeyHost or -ExcludeCaKey. If the address is a DNS name, as in infra0=etcd0.example.com, the member's URLs get the name, and etcd listens on the IP address that this computer finds for it.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
         <dev:type>
@@ -19584,7 +19752,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -19789,7 +19957,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -19932,7 +20100,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CertificatePath</maml:name>
           <maml:description>
-            <maml:para>The paths of the certificates to encrypt the snapshot for. The certificates must have RSA keys and be in PEM or DER format. The private key of any one of them can decrypt the snapshot.</maml:para>
+            <maml:para>The paths of the certificates to encrypt the snapshot for. The certificates must have RSA keys and be PEM, DER or .p7b files. The private key of any one of them can decrypt the snapshot.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -19981,7 +20149,7 @@
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CertificatePath</maml:name>
         <maml:description>
-          <maml:para>The paths of the certificates to encrypt the snapshot for. The certificates must have RSA keys and be in PEM or DER format. The private key of any one of them can decrypt the snapshot.</maml:para>
+          <maml:para>The paths of the certificates to encrypt the snapshot for. The certificates must have RSA keys and be PEM, DER or .p7b files. The private key of any one of them can decrypt the snapshot.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -20208,7 +20376,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>EncryptionCertificatePath</maml:name>
           <maml:description>
-            <maml:para>The path of a certificate with an RSA key, in PEM format. The hosts encrypt each snapshot for this certificate before they copy the snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.</maml:para>
+            <maml:para>The path of a certificate with an RSA key (PEM, DER or .p7b). The hosts encrypt each snapshot for this certificate before they copy the snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -20304,7 +20472,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -20449,7 +20617,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>EncryptionCertificatePath</maml:name>
         <maml:description>
-          <maml:para>The path of a certificate with an RSA key, in PEM format. The hosts encrypt each snapshot for this certificate before they copy the snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.</maml:para>
+          <maml:para>The path of a certificate with an RSA key (PEM, DER or .p7b). The hosts encrypt each snapshot for this certificate before they copy the snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -20545,7 +20713,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -21092,7 +21260,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -21248,7 +21416,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -21417,7 +21585,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -22289,7 +22457,7 @@
       <maml:para>Use this cmdlet if a host was reinstalled, if a member did not finish joining the cluster, or if a data directory was wiped or damaged. With a wiped or damaged data directory, the etcd log shows "has already been bootstrapped" or "tocommit … is out of range". If a member is down but still has its data, start the member instead of repairing it.</maml:para>
       <maml:para>The cmdlet refuses to repair a healthy member, unless that member's data files were deleted, or its data differs from the data of the majority (see Get-EtcdMember). After repairing a member with differing data, the cmdlet clears etcd's Corrupt alarm.</maml:para>
       <maml:para>Before the repair, the cmdlet runs the checks of Test-EtcdHost and saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster. If the snapshot cannot be saved, the cmdlet stops without changing anything. To repair without a snapshot, specify -SkipSnapshot. To resume an interrupted repair, run the same command on any workstation that has the staging folder.</maml:para>
-      <maml:para>With -Address, the cmdlet moves the member to a replacement host. The member then needs new certificates, so the CA's private key must be available. If the old host is reachable, the cmdlet uninstalls the member from that host, as Remove-EtcdMember does. The member keeps its name and its etcd arguments. If the member has a DNS name, it keeps that name too, and the name must resolve to the new host.</maml:para>
+      <maml:para>With -Address, the cmdlet moves the member to a replacement host. The member then needs new certificates, so the CA's private key must be available. If the old host is reachable, the cmdlet uninstalls the member from that host, as Remove-EtcdMember does. The member keeps its name and its etcd arguments. If the member has a DNS name, it keeps that name too, and the cmdlet refuses unless the other members resolve the name to the new host.</maml:para>
       <maml:para>After you move a member with -Address, run Update-EtcdExternalConfig to update the etcd endpoints of the API servers. The updated topology is in the Topology property of the object that this cmdlet returns.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_ReplaceHost.</maml:para>
@@ -22483,7 +22651,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -22700,7 +22868,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -22953,7 +23121,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23110,7 +23278,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -23265,7 +23433,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
+            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23347,11 +23515,23 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaKeyPath</maml:name>
           <maml:description>
-            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+            <maml:para>The path of the old CA's private key (PEM, DER or .pfx), if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase (password) of the file in -CaKeyPath.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -23510,7 +23690,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23629,11 +23809,23 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaKeyPath</maml:name>
           <maml:description>
-            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+            <maml:para>The path of the old CA's private key (PEM, DER or .pfx), if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase (password) of the file in -CaKeyPath.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -23792,7 +23984,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23853,7 +24045,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
         <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
+          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -23937,11 +24129,23 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CaKeyPath</maml:name>
         <maml:description>
-          <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+          <maml:para>The path of the old CA's private key (PEM, DER or .pfx), if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
           <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CaKeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase (password) of the file in -CaKeyPath.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
@@ -24105,7 +24309,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -24398,7 +24602,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -24565,7 +24769,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -24746,7 +24950,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -25054,7 +25258,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -25239,7 +25443,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -25432,7 +25636,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -25674,7 +25878,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -25819,7 +26023,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -26061,7 +26265,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26218,7 +26422,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -26436,7 +26640,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaPath</maml:name>
           <maml:description>
-            <maml:para>The path of the CA certificate, in PEM format. The default is the CA certificate in the staging folder.</maml:para>
+            <maml:para>The path of the CA certificate (PEM, DER or .p7b). The default is the CA certificate in the staging folder.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26448,7 +26652,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CertificatePath</maml:name>
           <maml:description>
-            <maml:para>The path of the client certificate, in PEM format. By default, the certificate is read from the staging folder, and -Client determines which certificate is read.</maml:para>
+            <maml:para>The path of the client certificate (PEM, DER, .p7b or .pfx). By default, the certificate is read from the staging folder, and -Client determines which certificate is read.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26460,7 +26664,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeyPath</maml:name>
           <maml:description>
-            <maml:para>The path of the client certificate's private key, in PEM format. By default, the key is read from the staging folder, and -Client determines which key is read.</maml:para>
+            <maml:para>The path of the client certificate's private key (PEM, DER or .pfx). By default, the key is read from the file in -CertificatePath, or else from the staging folder, where -Client determines which key is read.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26468,6 +26672,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>from the staging folder</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+          <maml:name>Passphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -26520,7 +26736,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26632,7 +26848,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaPath</maml:name>
           <maml:description>
-            <maml:para>The path of the CA certificate, in PEM format. The default is the CA certificate in the staging folder.</maml:para>
+            <maml:para>The path of the CA certificate (PEM, DER or .p7b). The default is the CA certificate in the staging folder.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26644,7 +26860,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CertificatePath</maml:name>
           <maml:description>
-            <maml:para>The path of the client certificate, in PEM format. By default, the certificate is read from the staging folder, and -Client determines which certificate is read.</maml:para>
+            <maml:para>The path of the client certificate (PEM, DER, .p7b or .pfx). By default, the certificate is read from the staging folder, and -Client determines which certificate is read.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26656,7 +26872,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeyPath</maml:name>
           <maml:description>
-            <maml:para>The path of the client certificate's private key, in PEM format. By default, the key is read from the staging folder, and -Client determines which key is read.</maml:para>
+            <maml:para>The path of the client certificate's private key (PEM, DER or .pfx). By default, the key is read from the file in -CertificatePath, or else from the staging folder, where -Client determines which key is read.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26664,6 +26880,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>from the staging folder</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+          <maml:name>Passphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -26716,7 +26944,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26827,7 +27055,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CaPath</maml:name>
         <maml:description>
-          <maml:para>The path of the CA certificate, in PEM format. The default is the CA certificate in the staging folder.</maml:para>
+          <maml:para>The path of the CA certificate (PEM, DER or .p7b). The default is the CA certificate in the staging folder.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -26839,7 +27067,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CertificatePath</maml:name>
         <maml:description>
-          <maml:para>The path of the client certificate, in PEM format. By default, the certificate is read from the staging folder, and -Client determines which certificate is read.</maml:para>
+          <maml:para>The path of the client certificate (PEM, DER, .p7b or .pfx). By default, the certificate is read from the staging folder, and -Client determines which certificate is read.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -26851,7 +27079,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeyPath</maml:name>
         <maml:description>
-          <maml:para>The path of the client certificate's private key, in PEM format. By default, the key is read from the staging folder, and -Client determines which key is read.</maml:para>
+          <maml:para>The path of the client certificate's private key (PEM, DER or .pfx). By default, the key is read from the file in -CertificatePath, or else from the staging folder, where -Client determines which key is read.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -26859,6 +27087,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>from the staging folder</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+        <maml:name>Passphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -26911,7 +27151,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -27163,7 +27403,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -27297,7 +27537,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -27432,7 +27672,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -27538,6 +27778,7 @@
       <maml:para>The software checks cover the kubelet and its version, the container runtime and its cgroup driver, the etcd image and the sandbox (pause) image. kubeadm is checked if the installation needs it.</maml:para>
       <maml:para>The resource checks cover etcd's client, peer and metrics ports, free disk space, free inodes and disk write latency. They also test that root has write access. In addition, the cmdlet reports existing etcd data with its member ID and cluster ID, existing certificates, and any files in the static pod manifest folder.</maml:para>
       <maml:para>Each host tests its connection to the client port and peer port of every other host. On a host without an etcd manifest, nothing may be listening on these ports yet. In that case, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds. The cmdlet also tests whether this computer can reach each client port, directly or through an SSH tunnel.</maml:para>
+      <maml:para>If the members' URLs have DNS names, each host resolves them. A name must lead to its member from every other host.</maml:para>
       <maml:para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest folder. The cmdlet does not pull images, install software or change any configuration.</maml:para>
       <maml:para>If any host fails, the later cmdlets of the pipeline skip its whole cluster, whatever the error preference. Warnings do not fail, and neither does a problem that the installation fixes.</maml:para>
       <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
@@ -27688,7 +27929,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -27842,7 +28083,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -28001,7 +28242,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -28220,7 +28461,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -28342,7 +28583,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -28465,7 +28706,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -28689,7 +28930,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -28819,7 +29060,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -28942,7 +29183,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -29998,7 +30239,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -30143,7 +30384,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -30367,7 +30608,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -30512,7 +30753,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -30644,7 +30885,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeyPath</maml:name>
           <maml:description>
-            <maml:para>The path of the private key that decrypts the snapshot, in PEM format. The key must belong to one of the certificates that the snapshot was encrypted for.</maml:para>
+            <maml:para>The path of the private key that decrypts the snapshot (PEM, DER or .pfx). The key must belong to one of the certificates that the snapshot was encrypted for.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -30653,10 +30894,10 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
           <maml:name>Passphrase</maml:name>
           <maml:description>
-            <maml:para>The passphrase of an encrypted key.</maml:para>
+            <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
           <dev:type>
@@ -30705,7 +30946,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeyPath</maml:name>
         <maml:description>
-          <maml:para>The path of the private key that decrypts the snapshot, in PEM format. The key must belong to one of the certificates that the snapshot was encrypted for.</maml:para>
+          <maml:para>The path of the private key that decrypts the snapshot (PEM, DER or .pfx). The key must belong to one of the certificates that the snapshot was encrypted for.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -30714,10 +30955,10 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
         <maml:name>Passphrase</maml:name>
         <maml:description>
-          <maml:para>The passphrase of an encrypted key.</maml:para>
+          <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
         <dev:type>
@@ -30914,7 +31155,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -31035,7 +31276,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -31316,7 +31557,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -31509,7 +31750,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -31645,7 +31886,8 @@
     </command:details>
     <maml:description>
       <maml:para>A rotation has three phases: TrustBoth, Reissue and RemoveOldCa. Before each phase, the cmdlet makes test connections to every member, with a client certificate from each CA. The phase starts only if every member accepts or rejects these certificates as expected.</maml:para>
-      <maml:para>The TrustBoth phase creates a new CA and makes every member trust both the old and the new CA. The members restart one at a time, the leader last.</maml:para>
+      <maml:para>The new CA is self-signed, unless you supply a CA and its private key with -CertificatePath. The cmdlet reads and checks these files as Import-EtcdCertificateAuthority does, and trusts only one certificate of a chain. Every client certificate from that CA has full access to etcd. The key is saved in the staging folder, and copied to the topology's caKeyHost if there is one. The plan says so. The old CA's key is not needed.</maml:para>
+      <maml:para>The TrustBoth phase makes every member trust both the old and the new CA. The members restart one at a time, the leader last.</maml:para>
       <maml:para>The Reissue phase replaces all member certificates with certificates from the new CA. The members do not restart.</maml:para>
       <maml:para>The RemoveOldCa phase makes every member trust only the new CA, and deletes the private key of the old CA. The members restart again.</maml:para>
       <maml:para>A rotation starts only if the cluster is healthy. The cmdlet first saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster. At the end of the rotation, the cmdlet verifies that all members have the same data.</maml:para>
@@ -31674,6 +31916,54 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="CaPath">
+          <maml:name>CertificatePath</maml:name>
+          <maml:description>
+            <maml:para>The path of the new CA's certificate (PEM, DER, .p7b or .pfx). The file may also have the chain and the key.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>a new self-signed CA</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the new CA's private key (PEM, DER or .pfx).</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Key</maml:name>
+          <maml:description>
+            <maml:para>The text of the new CA's key file, for example from Get-Secret. See about_EtcdHa_Secrets.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+          <maml:name>Passphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Phase</maml:name>
           <maml:description>
@@ -31695,7 +31985,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>EncryptionAlgorithm</maml:name>
           <maml:description>
-            <maml:para>The key algorithm of the new CA, such as ECDSA-P256. The other certificates use the algorithm in the topology.</maml:para>
+            <maml:para>The key algorithm of a self-signed CA, such as ECDSA-P256. The other certificates use that of the topology.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Rsa2048</command:parameterValue>
@@ -31843,7 +32133,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -32010,7 +32300,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -32068,6 +32358,54 @@
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="CaPath">
+        <maml:name>CertificatePath</maml:name>
+        <maml:description>
+          <maml:para>The path of the new CA's certificate (PEM, DER, .p7b or .pfx). The file may also have the chain and the key.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>a new self-signed CA</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPath</maml:name>
+        <maml:description>
+          <maml:para>The path of the new CA's private key (PEM, DER or .pfx).</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Key</maml:name>
+        <maml:description>
+          <maml:para>The text of the new CA's key file, for example from Get-Secret. See about_EtcdHa_Secrets.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="Password">
+        <maml:name>Passphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase (password) of a .pfx file or of an encrypted key.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Phase</maml:name>
         <maml:description>
@@ -32083,7 +32421,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>EncryptionAlgorithm</maml:name>
         <maml:description>
-          <maml:para>The key algorithm of the new CA, such as ECDSA-P256. The other certificates use the algorithm in the topology.</maml:para>
+          <maml:para>The key algorithm of a self-signed CA, such as ECDSA-P256. The other certificates use that of the topology.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdKeyAlgorithm</command:parameterValue>
         <dev:type>
@@ -32227,7 +32565,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -32293,7 +32631,15 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Rotate the CA one phase at a time ----------</maml:title>
+        <maml:title>---------- Example 2: Rotate to a CA from your company ----------</maml:title>
+        <dev:code>Update-EtcdCertificateAuthority ./etcd.yaml -CertificatePath ./etcd-ca.pfx -Passphrase (Read-Host -AsSecureString)</dev:code>
+        <dev:remarks>
+          <maml:para>The file has a subordinate CA for this cluster, with its key. To resume the rotation, you need not specify the file again.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 3: Rotate the CA one phase at a time ----------</maml:title>
         <dev:code>Update-EtcdCertificateAuthority ./etcd.yaml -Phase TrustBoth</dev:code>
         <dev:remarks>
           <maml:para>Runs only the first phase. Afterwards, copy pki/etcd/ca.crt from the staging folder to the etcd clients that you update yourself. Then run the command again without -Phase.</maml:para>
@@ -32301,7 +32647,7 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 3: Roll back an unfinished rotation ----------</maml:title>
+        <maml:title>---------- Example 4: Roll back an unfinished rotation ----------</maml:title>
         <dev:code>Update-EtcdCertificateAuthority ./etcd.yaml -Undo</dev:code>
         <dev:remarks>
           <maml:para>Afterwards, the members use certificates from the old CA again, and no longer trust the new CA.</maml:para>
@@ -32539,7 +32885,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -32758,7 +33104,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -32942,7 +33288,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -33171,7 +33517,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -33447,7 +33793,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -33616,7 +33962,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
