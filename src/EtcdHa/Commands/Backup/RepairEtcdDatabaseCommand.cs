@@ -75,15 +75,15 @@ public sealed class RepairEtcdDatabaseCommand : AsyncCmdlet
     public string? StagingPath { get; set; }
 
     /// <summary>The SSH user name and password.</summary>
-    [Parameter(ParameterSetName = FromMember), Credential]
+    [Parameter, Credential]
     public PSCredential? Credential { get; set; }
 
     /// <summary>The password for sudo. The default is the password of -Credential.</summary>
-    [Parameter(ParameterSetName = FromMember)]
+    [Parameter]
     public SecureString? SudoPassword { get; set; }
 
     /// <summary>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</summary>
-    [Parameter(ParameterSetName = FromMember)]
+    [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
     /// <inheritdoc/>

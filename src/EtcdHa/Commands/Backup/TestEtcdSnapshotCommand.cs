@@ -119,15 +119,15 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     public string? StagingPath { get; set; }
 
     /// <summary>The SSH user name and password. They are used for -Boot, and if the members are reachable only through SSH.</summary>
-    [Parameter(ParameterSetName = ByPathWithCluster), Parameter(ParameterSetName = ByLiteralPathWithCluster), Credential]
+    [Parameter, Credential]
     public PSCredential? Credential { get; set; }
 
     /// <summary>The password for sudo. The default is the password of -Credential.</summary>
-    [Parameter(ParameterSetName = ByPathWithCluster), Parameter(ParameterSetName = ByLiteralPathWithCluster)]
+    [Parameter]
     public SecureString? SudoPassword { get; set; }
 
     /// <summary>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</summary>
-    [Parameter(ParameterSetName = ByPathWithCluster), Parameter(ParameterSetName = ByLiteralPathWithCluster)]
+    [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
     /// <summary>

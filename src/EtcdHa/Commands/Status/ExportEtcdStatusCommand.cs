@@ -107,15 +107,15 @@ public sealed class ExportEtcdStatusCommand : AsyncCmdlet
     public SwitchParameter PassThru { get; set; }
 
     /// <summary>The SSH user name and password, for a support bundle. The password is also used for sudo.</summary>
-    [Parameter(ParameterSetName = nameof(Path)), Credential]
+    [Parameter, Credential]
     public PSCredential? Credential { get; set; }
 
     /// <summary>The password for sudo, for a support bundle. The default is the password of -Credential.</summary>
-    [Parameter(ParameterSetName = nameof(Path))]
+    [Parameter]
     public SecureString? SudoPassword { get; set; }
 
     /// <summary>The passphrase of encrypted SSH private keys, for a support bundle. By default, the cmdlet prompts for it.</summary>
-    [Parameter(ParameterSetName = nameof(Path))]
+    [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
     /// <inheritdoc/>
@@ -123,11 +123,6 @@ public sealed class ExportEtcdStatusCommand : AsyncCmdlet
     {
         if (Format != EtcdStatusFormat.SupportBundle)
         {
-            foreach (string name in (string[])[nameof(Credential), nameof(SudoPassword), nameof(KeyPassphrase)])
-            {
-                this.RefuseParameter(name, "without -Format SupportBundle");
-            }
-
             return;
         }
 

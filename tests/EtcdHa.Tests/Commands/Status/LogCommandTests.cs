@@ -67,7 +67,30 @@ public sealed class LogCommandTests : CommandTest
     [Theory]
     [InlineData("-Format SupportBundle", "BundlePathRequired")]
     [InlineData("-Format SupportBundle -Path ./a.zip", "SingleClusterRequired")]
-    [InlineData("-Format Json -Path ./a.json -SudoPassword ([securestring]::new())", "ParameterHasNoEffect")]
     public void An_export_with_unusable_arguments_is_refused(string options, string id)
         => Refusal($"@() | Export-EtcdStatus {options}", id, "ExportEtcdStatus");
+
+    // The documentation recommends $PSDefaultParameterValues for the login. PowerShell then binds it to every call.
+    [Fact]
+    public void A_default_sudo_password_does_not_refuse_an_export_that_needs_no_login()
+    {
+        ScriptResult result = Session.Invoke("""
+            $PSDefaultParameterValues['*-Etcd*:SudoPassword'] = [securestring]::new()
+            @() | Export-EtcdStatus -Format Json -Path ./a.json
+            """);
+
+        Assert.DoesNotContain("ParameterHasNoEffect", result.ErrorIds);
+    }
+
+    [Fact]
+    public void No_login_parameter_selects_a_parameter_set()
+    {
+        ScriptResult result = Session.Invoke("""
+            Get-Command -Module EtcdHa -PipelineVariable command | ForEach-Object { $_.Parameters.Values } |
+                Where-Object Name -in Credential, SudoPassword, KeyPassphrase |
+                Where-Object { $_.ParameterSets.Keys -notcontains '__AllParameterSets' } | ForEach-Object { "$command -$($_.Name)" }
+            """);
+
+        Assert.Empty(result.RequireNoErrors().Output);
+    }
 }
