@@ -35,6 +35,7 @@ internal sealed class SshTargetComparer : IEqualityComparer<ResolvedSshTarget>
         target.IdentitiesOnly,
         target.IdentityAgent,
         target.AllowWeakAlgorithms,
+        target.Methods,
         target.Password,
         target.KeyPassphrase,
         target.ProxyCommand,

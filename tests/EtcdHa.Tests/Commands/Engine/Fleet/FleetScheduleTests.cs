@@ -120,7 +120,8 @@ public sealed class FleetScheduleTests() : CommandTest
         // This project cannot reference the core, so the SSH target resolver is created by reflection.
         MethodInfo turnOf = typeof(FleetResources).GetMethod(nameof(FleetResources.TurnOf))!;
         ConstructorInfo resolver = turnOf.GetParameters()[2].ParameterType.GetConstructors().Single();
-        object targets = resolver.Invoke([resolver.GetParameters()[0].ParameterType.GetMethod("Current")!.Invoke(null, null), null]);
+        object? environment = resolver.GetParameters()[0].ParameterType.GetMethod("Current")!.Invoke(null, null);
+        object targets = resolver.Invoke([environment, null, CancellationToken.None]);
         return (FleetSchedule.Turn)turnOf.Invoke(null, [new FleetCluster(topology, topology.Members, staging), staging, targets, changes])!;
     }
 
