@@ -1,3 +1,6 @@
+using System.Management.Automation;
+using EtcdHa.Tests.Engine;
+
 namespace EtcdHa.Lab.Tests.Lab;
 
 /// <summary>
@@ -6,27 +9,14 @@ namespace EtcdHa.Lab.Tests.Lab;
 /// </summary>
 internal sealed class CompanyPki
 {
-    private const string Script = """
-        set -eu
-        cd "$1"
-        issue() {
-            name=$1 subject=$2
-            shift 2
-            openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj "/CN=$subject" \
-                -keyout "$name.key" -out "$name.crt" "$@"
-        }
-        issue root 'Corp Root'
-        issue etcd-ca 'Corp etcd CA' -CA root.crt -CAkey root.key
-        issue laptop laptop42 -CA root.crt -CAkey root.key -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=clientAuth
-        cat etcd-ca.crt root.crt > chain.crt
-        """;
-
     private readonly string _folder;
 
-    public CompanyPki(string folder)
+    /// <param name="folder">The operator's folder.</param>
+    /// <param name="existing">A folder that already has the files; null to create them.</param>
+    public CompanyPki(string folder, string? existing = null)
     {
         _folder = folder;
-        Run(Script);
+        Run(existing is null ? File.ReadAllText(BuiltModule.Root + "/tests/Lab/scripts/company-pki") : $"cp '{existing}'/*.* \"$1\"");
     }
 
     public string Text(string file) => File.ReadAllText(Path.Combine(_folder, file));
@@ -50,6 +40,18 @@ internal sealed class CompanyPki
             openssl crl2pkcs7 -nocrl -certfile chain.crt -certfile leaf.crt -out "signed/$(echo "$request" | tr / -).p7b"
         done
         """);
+
+    /// <summary>Runs the last two commands of a refusal's advice, and signs the requests in between.</summary>
+    public void SignAsAdvised(ErrorRecord refusal, Func<string, ScriptResult> succeed)
+    {
+        string[] advised = CommandsOf(refusal);
+        succeed(advised[^2]);
+        SignRequests();
+        succeed(advised[^1]);
+    }
+
+    public static string[] CommandsOf(ErrorRecord error)
+        => [.. error.ErrorDetails.RecommendedAction.Split('\n').Where(line => line.StartsWith(' ')).Select(line => line.Trim())];
 
     /// <summary>Renews the CA for etcd under its name, as a .crt and as a .pfx with the root and the passphrase <c>secret</c>.</summary>
     public void IssueCa(string name, bool hasNewKey) => Run($"""

@@ -63,18 +63,11 @@ internal sealed class CompanyNetwork : IDisposable
         ControlPlane.Kubectl($"create configmap written-{Guid.NewGuid():N}");
     }
 
-    /// <summary>Points a name to another host, in the DNS and in the operator's known_hosts.</summary>
     public static void MoveName(string name, LabHost from, LabHost to)
     {
         string zone = Folder + "/dns/zone";
         string records = File.ReadAllText(zone);
         File.WriteAllText(zone, records.Replace($"{from.Address} {name}", $"{to.Address} {name}", StringComparison.Ordinal));
-
-        string knownHosts = Folder + "/home/.ssh/known_hosts";
-        string entry = $"[{name}]:2222 ";
-        string key = File.ReadLines(LabEnvironment.KnownHosts).Single(line => line.StartsWith(to.Address + ",", StringComparison.Ordinal));
-        string[] others = [.. File.ReadLines(knownHosts).Where(line => !line.StartsWith(entry, StringComparison.Ordinal))];
-        File.WriteAllLines(knownHosts, [.. others, entry + key.Split(' ', 2)[1]]);
     }
 
     public void Dispose()

@@ -1,3 +1,5 @@
+using System.Management.Automation;
+using System.Text.RegularExpressions;
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Lab.Tests.Runbooks;
 using EtcdHa.Tests.Engine;
@@ -17,8 +19,8 @@ public sealed class CompanyTests : IDisposable
         string[] before = ReadHosts();
 
         _company.Succeed("Import-EtcdCluster etcd0.corp.test -Name prod | Export-EtcdTopology ./etcd.yaml");
-        EtcdAction listing = _company.Status().NextSteps.Single(step => step.Command?.Contains("-AddControlPlane") == true);
-        Wording.Mentions(listing.Description, "the name that you use with ssh");
+        string status = _company.Succeed("Get-EtcdCluster ./etcd.yaml | Out-String -Width 200").Text();
+        Wording.Mentions(Regex.Replace(status, @"\s+", " "), "prod: OK", "-AddControlPlane", "the name that you use with ssh");
         _company.Succeed("Import-EtcdCluster ./etcd.yaml -AddControlPlane k8s.corp.test");
         ScriptResult preview = _company.Succeed(
             "Backup-EtcdCluster ./etcd.yaml ./backups | Restore-EtcdCluster ./etcd.yaml -ClusterName prod -Rollback -WhatIf");
@@ -73,5 +75,50 @@ public sealed class CompanyTests : IDisposable
         _company.RequireWorking();
     }
 
+    [LabFact]
+    public void Certificates_are_renewed_and_a_dead_host_is_replaced_without_the_CA_key_and_then_the_CA_is_rotated()
+    {
+        var pki = new CompanyPki(_company.Workstation.Folder, CompanyNetwork.Folder + "/pki");
+        LabHost dead = _company.Hosts[2];
+        LabHost spare = _company.Hosts[3];
+        _company.Succeed("""
+            Import-EtcdCluster etcd0.corp.test -Name prod | Export-EtcdTopology ./etcd.yaml
+            Import-EtcdCluster ./etcd.yaml -AddControlPlane k8s.corp.test
+            """);
+
+        const string ClientCertificate = "/etc/kubernetes/pki/apiserver-etcd-client.crt";
+        string oldCertificate = _company.ControlPlane.Sha256(ClientCertificate);
+        const string Renew = "Update-EtcdCertificate ./etcd.yaml";
+        pki.SignAsAdvised(Refused(Renew, "CaKeyMissing"), _company.Succeed);
+        _company.Succeed(Renew);
+        Assert.NotEqual(oldCertificate, _company.ControlPlane.Sha256(ClientCertificate));
+
+        LabEnvironment.Lab("cut", dead.Name);
+        spare.Root("/usr/lib/etcdha-lab/import-images etcd/3.5.16-0");
+        string repair = $"Repair-EtcdMember ./etcd.yaml -Member infra2 -Address {spare.Address} -SshTarget etcd3.corp.test";
+        pki.SignAsAdvised(Refused(repair, "CaKeyMissing"), _company.Succeed);
+        ErrorRecord stale = _company.Run(repair).Errors[0];
+        Wording.Mentions(stale, $"etcd2.corp.test resolves to {dead.Address}", "nothing was changed");
+        CompanyNetwork.MoveName("etcd2.corp.test", dead, spare);
+        _company.Succeed(repair);
+        _company.RequireWorking();
+
+        pki.IssueCa("next", hasNewKey: true);
+        _company.Succeed("""
+            Update-EtcdCertificateAuthority ./etcd.yaml -CertificatePath ./next.pfx -Passphrase (ConvertTo-SecureString secret -AsPlainText)
+            """);
+        Assert.Equal(pki.Text("next.crt").Trim(), _company.ControlPlane.Root("cat /etc/kubernetes/pki/etcd/ca.crt"));
+        Assert.False(pki.CanLaptopWrite(spare));
+        _company.RequireWorking();
+    }
+
     public void Dispose() => _company.Dispose();
+
+    private ErrorRecord Refused(string script, string errorId)
+    {
+        ErrorRecord error = Assert.Single(_company.Run(script).Errors);
+        TestContext.Current.TestOutputHelper!.WriteLine($"{error}\n{error.ErrorDetails?.RecommendedAction}");
+        Assert.StartsWith(errorId + ",", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+        return error;
+    }
 }

@@ -40,8 +40,8 @@ public sealed class CompanyCaLifeTests(OwnClusters clusters) : RunbookTest(clust
 
         RunAndKill(ToNext, Members[1], $"[ -f {Pki}/etcd/ca.key ]");
         Succeed("Unlock-EtcdHost ./etcd.yaml -Confirm:$false");
-        string[] advised = CommandsOf(Refused($"{Rotate} -CertificatePath ./renewed.pfx {Passphrase}", "CaRotationHasOtherCa"));
-        Assert.Equal([advised[0]], CommandsOf(Refused(Rotate + " -Undo", "CaKeyMissing")));
+        string[] advised = CompanyPki.CommandsOf(Refused($"{Rotate} -CertificatePath ./renewed.pfx {Passphrase}", "CaRotationHasOtherCa"));
+        Assert.Equal([advised[0]], CompanyPki.CommandsOf(Refused(Rotate + " -Undo", "CaKeyMissing")));
 
         // Unlock-EtcdHost leaves the lock of a control plane host, which expires by itself.
         ScriptResult resumed;
@@ -141,9 +141,6 @@ public sealed class CompanyCaLifeTests(OwnClusters clusters) : RunbookTest(clust
 
     private static string ClientCertificateOf(LabHost host) => host.Root($"cat {Pki}/apiserver-etcd-client.crt");
 
-    private static string[] CommandsOf(ErrorRecord error)
-        => [.. error.ErrorDetails.RecommendedAction.Split('\n').Where(line => line.StartsWith(' ')).Select(line => line.Trim())];
-
     private void TakeOver()
     {
         Assert.NotEmpty(Company.Text("chain.crt"));
@@ -212,13 +209,10 @@ public sealed class CompanyCaLifeTests(OwnClusters clusters) : RunbookTest(clust
     {
         string topology = File.ReadAllText(Workstation.TopologyFile);
         ErrorRecord refusal = Refused(command + " -Confirm:$false", "CaKeyMissing");
-        string[] advised = CommandsOf(refusal);
         Wording.Mentions(refusal, "Nothing was changed");
         Assert.Equal(topology, File.ReadAllText(Workstation.TopologyFile));
 
-        Succeed(advised[^2]);
-        Company.SignRequests();
-        Succeed(advised[^1]);
+        Company.SignAsAdvised(refusal, Succeed);
     }
 
     private void RunAndKill(string script, LabHost host, string condition)
