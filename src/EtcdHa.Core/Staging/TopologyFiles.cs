@@ -31,8 +31,7 @@ internal static class TopologyFiles
             repository = Path.GetDirectoryName(repository);
         }
 
-        return TopologyFile.WriteWithStagingDir(
-            MapPaths(topology, file => IsInside(repository ?? folder, file) ? Relative(folder, file) : file));
+        return TopologyFile.Write(MapPaths(topology, file => IsInside(repository ?? folder, file) ? Relative(folder, file) : file));
 
         static bool IsInside(string root, string file) => Path.IsPathFullyQualified(file)
             && Path.GetPathRoot(file)!.Equals(Path.GetPathRoot(root), StringComparison.OrdinalIgnoreCase)
@@ -46,7 +45,7 @@ internal static class TopologyFiles
         }
     }
 
-    /// <summary>Returns the topology with a function applied to each path on the workstation.</summary>
+    /// <summary>Returns the topology with a function applied to each path of an SSH file on the workstation.</summary>
     private static EtcdTopology MapPaths(EtcdTopology topology, Func<string, string> map)
     {
         IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files?.Select(map).ToArray();
@@ -74,7 +73,6 @@ internal static class TopologyFiles
         };
         return topology with
         {
-            StagingDir = topology.StagingDir is null ? null : map(topology.StagingDir),
             Ssh = MapOptions(topology.Ssh),
             ControlPlane = topology.ControlPlane?.Select(MapTarget).ToArray(),
             Members = [.. topology.Members.Select(m => m with { Ssh = m.Ssh is null ? null : MapTarget(m.Ssh) })],
@@ -106,7 +104,7 @@ internal static class TopologyFiles
             {
                 string result = YamlEditor.Apply(text, before, Tree(desired));
                 EtcdTopology read = At(path, TopologyFile.Read(result, path));
-                return HaveSameText(read, At(path, desired)) ? result : null;
+                return TopologyFile.Write(read) == TopologyFile.Write(At(path, desired)) ? result : null;
             }
             catch (Exception e) when (e is YamlTreeException or EtcdTopologyException)
             {
@@ -158,7 +156,7 @@ internal static class TopologyFiles
         {
             WorkstationFile.Write(TextAt(path, topology), path, replace);
         }
-        else if (!HaveSameText(Exported(existing), At(path, topology)))
+        else if (TopologyFile.Write(Exported(existing)) != TopologyFile.Write(At(path, topology)))
         {
             Edit(path, _ => replace ? topology : throw new EtcdStagingException(EtcdError.FileAlreadyExists, path));
         }
@@ -168,9 +166,6 @@ internal static class TopologyFiles
             WorkstationFile.WriteAtomically(Path.Combine(Path.GetDirectoryName(path)!, TopologyFile.SchemaFileName), TopologyFile.Schema);
         }
     }
-
-    private static bool HaveSameText(EtcdTopology one, EtcdTopology other)
-        => TopologyFile.WriteWithStagingDir(one) == TopologyFile.WriteWithStagingDir(other);
 
     // A token that has already been generated is exported as an ordinary, fixed value.
     private static EtcdTopology Exported(EtcdTopology topology)

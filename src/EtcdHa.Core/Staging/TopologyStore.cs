@@ -75,8 +75,7 @@ internal static class TopologyStore
         EtcdTopology? staged = FindStaged(stagingPath);
         TopologyFiles.Edit(topology.Path!, file =>
         {
-            // A change may replace the topology with a staged or recorded one, which never has stagingDir.
-            EtcdTopology changed = change(file) with { StagingDir = file.StagingDir };
+            EtcdTopology changed = change(file);
             if (!IsSameCluster(file, topology) && !IsSameCluster(changed, topology))
             {
                 throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, topology.Path, "it now describes another cluster");
@@ -296,7 +295,6 @@ internal static class TopologyStore
             ControlPlane = topology.ControlPlane ?? file.ControlPlane,
             ControlPlaneCertificatesDir = (topology.ControlPlane is null ? file : topology).ControlPlaneCertificatesDir,
             BackupSchedule = topology.BackupSchedule ?? file.BackupSchedule,
-            StagingDir = topology.StagingDir ?? file.StagingDir,
         };
     }
 

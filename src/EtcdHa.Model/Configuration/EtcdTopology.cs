@@ -22,7 +22,6 @@ public sealed record EtcdTopology : ICompactJson
     public const string NoCaKeyHost = "none";
 
     private string? _path;
-    private string? _stagingDir;
 
     /// <summary>The display name of the cluster; if null, the member names are shown. Nothing on the hosts depends on this name.</summary>
     public string? Name { get; init; }
@@ -31,9 +30,6 @@ public sealed record EtcdTopology : ICompactJson
     /// The absolute path of the file that the topology was read from or first exported to, or null. Commands save their changes in it.
     /// </summary>
     public string? Path { get => _path; init => _path = string.IsNullOrEmpty(value) ? null : value; }
-
-    /// <summary>The staging folder on the workstation; null for the folder etcd-staging next to <see cref="Path"/>.</summary>
-    public string? StagingDir { get => _stagingDir; init => _stagingDir = string.IsNullOrEmpty(value) ? null : value; }
 
     /// <summary>
     /// The cluster's members, in the order in which etcd's <c>initial-cluster</c> flag lists them. The kubeadm HA etcd guide calls the
@@ -211,10 +207,16 @@ public sealed record EtcdTopology : ICompactJson
     /// <summary>Returns the topology's name, or the comma-separated member names if it has no name.</summary>
     public override string ToString() => Name ?? string.Join(',', Members.Select(m => m.Name));
 
+    /// <summary>
+    /// The staging folder that the variable used before its export, if that is not next to <see cref="Path"/>. No file records it,
+    /// because a file from elsewhere must not choose where keys are written, or which CA is trusted.
+    /// </summary>
+    internal string? KeptStagingPath { get; set; }
+
     // The only change in place: the operator's variable holds this object, and a cmdlet cannot replace it.
-    internal void Bind(string path, string? stagingDir)
+    internal void Bind(string path, string? stagingPath)
     {
         _path = path;
-        _stagingDir = stagingDir;
+        KeptStagingPath = stagingPath;
     }
 }

@@ -27,7 +27,6 @@
   <List Type="EtcdTopology">
     <Column Optional="true">Name</Column>
     <Column Optional="true">Path</Column>
-    <Column Optional="true">StagingDir</Column>
     <Column Row="Members">Members</Column>
     <Column>KubernetesVersion</Column>
     <Column>KubeadmApiVersion</Column>

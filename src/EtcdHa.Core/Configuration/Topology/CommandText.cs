@@ -59,7 +59,7 @@ internal static partial class CommandText
 
     /// <summary>Checks whether a command that reads the topology's file uses this staging folder without -StagingPath.</summary>
     public static bool IsDefaultStaging(EtcdTopology topology, string stagingPath)
-        => topology.Path is { } path && (topology.StagingDir ?? Path.Join(Path.GetDirectoryName(path), StagingName)) == stagingPath;
+        => topology.Path is { } path && Path.Join(Path.GetDirectoryName(path), StagingName) == stagingPath;
 
     /// <summary>Returns a text as an argument of a command. The text is quoted unless it is a plain name or an IPv4 address.</summary>
     public static string Argument(string text)

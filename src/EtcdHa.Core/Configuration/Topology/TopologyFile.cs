@@ -38,9 +38,7 @@ internal static class TopologyFile
 
     /// <summary>
     /// Serializes a topology as YAML. The text has only non-default values, in a fixed order, with LF line endings. Parsing the text yields
-    /// an equal topology, except for stagingDir: that field belongs only in the operator's file, not in a staged copy or a backup.
+    /// an equal topology.
     /// </summary>
-    public static string Write(EtcdTopology topology) => WriteWithStagingDir(topology with { StagingDir = null });
-
-    public static string WriteWithStagingDir(EtcdTopology topology) => TopologyFileWriter.Write(topology);
+    public static string Write(EtcdTopology topology) => TopologyFileWriter.Write(topology);
 }

@@ -9,7 +9,7 @@ internal static class TopologyFileFields
         "image", "omitArgs", "patches", "cisHardening", "managedBy", "unmanaged",
         "clientPort", "peerPort", "metricsPort", "encryptionAlgorithm", "certificateValidityPeriod", "caCertificateValidityPeriod",
         "healthCheckTimeout", "initialClusterToken", "initialClusterTokenGenerated", "clusterId", "clusterUid", "memberListGuessed",
-        "serverCertSANs", "peerCertSANs", "caKeyHost", "kubelet", "throughSsh", "stagingDir",
+        "serverCertSANs", "peerCertSANs", "caKeyHost", "kubelet", "throughSsh",
         "extraArgs", "extraEnvs", "ssh",
         "controlPlane", "controlPlaneCertificatesDir", "backupSchedule", "members",
     ];

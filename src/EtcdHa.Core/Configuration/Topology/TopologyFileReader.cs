@@ -32,7 +32,6 @@ internal static class TopologyFileReader
             CertificateValidityPeriod = map.Duration("certificateValidityPeriod") ?? defaults.CertificateValidityPeriod,
             CaCertificateValidityPeriod = map.Duration("caCertificateValidityPeriod") ?? defaults.CaCertificateValidityPeriod,
             CaKeyHost = map.Text("caKeyHost"),
-            StagingDir = map.Text("stagingDir"),
             Kubelet = KubeletFields.Read(map),
             ThroughSsh = map.Boolean("throughSsh") ?? false,
             HealthCheckTimeout = map.Duration("healthCheckTimeout") ?? defaults.HealthCheckTimeout,

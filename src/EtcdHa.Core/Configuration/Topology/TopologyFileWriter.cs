@@ -47,7 +47,6 @@ internal sealed class TopologyFileWriter
         _yaml.Text(0, "clusterUid", topology.ClusterUid);
         _yaml.Flag(0, "memberListGuessed", topology.MemberListGuessed ? true : null);
         _yaml.Text(0, "caKeyHost", topology.CaKeyHost);
-        _yaml.Text(0, "stagingDir", topology.StagingDir);
         _yaml.Flag(0, "throughSsh", topology.ThroughSsh ? true : null);
         _yaml.Flag(0, "cisHardening", topology.CisHardening ? true : null);
         Texts(0, "unmanaged", topology.Unmanaged.Unless(EtcdUnmanagedFiles.None)?.ToString().Split(", "));

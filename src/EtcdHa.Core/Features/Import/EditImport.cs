@@ -54,7 +54,7 @@ internal static class EditImport
 
     // The edited copy replaces the topology, so it must not be older than the topology.
     private static EtcdTopology ReadCopy(EtcdTopology topology, StagedEdit edit) => TopologyStore.StagedText(topology) == edit.Original
-        ? TopologyFiles.Load(edit.Path) with { Path = topology.Path, StagingDir = topology.StagingDir }
+        ? TopologyFiles.Load(edit.Path) with { Path = topology.Path, KeptStagingPath = topology.KeptStagingPath }
         : throw Unsupported(edit, "the topology has also changed since this file was generated.");
 
     private static Difference Read(EtcdTopology topology, StagedEdit edit, Action<Message> warn)

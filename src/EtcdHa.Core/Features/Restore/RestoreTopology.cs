@@ -53,7 +53,7 @@ internal static class RestoreTopology
         EtcdTopology copy = original with
         {
             Name = name,
-            StagingDir = null,
+            KeptStagingPath = null,
             ClusterId = null,
             ClusterUid = null,
             MemberListGuessed = false,
@@ -77,7 +77,7 @@ internal static class RestoreTopology
     {
         bool sharesStaging = TopologyStore.FindStaged(stagingPath) is { } staged
             ? staged.Name != name
-            : CommandText.IsDefaultStaging(original, stagingPath);
+            : CommandText.IsDefaultStaging(original, stagingPath) || original.KeptStagingPath == stagingPath;
         if ((Overlap(original, copy, name) ?? (sharesStaging ? $"{stagingPath} is another cluster's staging folder" : null)) is { } why)
         {
             throw new EtcdClusterException(EtcdError.RestoreCopyNotSeparate, original, why) { Subject = original };

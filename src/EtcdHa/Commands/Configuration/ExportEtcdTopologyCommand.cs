@@ -20,7 +20,8 @@ namespace EtcdHa.Commands;
 /// one.</para>
 /// <para>If the topology has no file yet, this file becomes its Path. Later commands that get the same variable record the cluster's
 /// identity and their changes in the file. A topology that already has a file keeps it, and the export is only a copy.</para>
-/// <para>If the topology already uses a staging folder that is not next to the file, the file's field stagingDir names that folder.</para>
+/// <para>The variable keeps a staging folder that it already uses. Commands that read the file use etcd-staging next to the file, so
+/// a warning says if that is another folder.</para>
 /// </remarks>
 /// <example>
 /// <summary>Write a topology file</summary>
@@ -72,17 +73,29 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             }
 
             EtcdTopology? old = TopologyFiles.TryLoad(file);
-            EtcdTopology topology = WithStagingFolder(old is null ? Topology : TopologyStore.WithRecorded(Topology, old), file);
+            EtcdTopology topology = old is null ? Topology : TopologyStore.WithRecorded(Topology, old);
+            var used = new StagingFolder(FilePaths.New(this, MemberCommand.DefaultStagingOf(Topology)));
+            EtcdTopology? staged = WithStagedRecords(topology, used, file);
+            topology = staged ?? topology;
             TopologyFiles.Export(topology, file, withSchema: !NoSchema, Force);
-            EtcdTopology saved = TopologyFiles.Load(file);
-            if (!File.Exists(Topology.Path) || TopologyStore.IsStagedCopy(Topology))
+
+            string beside = MemberCommand.StagingFolderAt(file);
+            bool hasOnlyCa = !File.Exists(used.TopologyPath) && File.Exists(used.CaCertificatePath) && !Directory.Exists(beside);
+            string? kept = (staged is not null || hasOnlyCa) && used.Path != beside ? used.Path : null;
+            bool binds = !File.Exists(Topology.Path) || TopologyStore.IsStagedCopy(Topology);
+            if (binds)
             {
-                (TopologyTransformationAttribute.ResultsOf(Topology)?.Topology ?? Topology).Bind(file, saved.StagingDir);
+                (TopologyTransformationAttribute.ResultsOf(Topology)?.Topology ?? Topology).Bind(file, kept);
             }
 
             WarnAboutIdentity(old, topology);
             WarnAboutSans(old, topology);
-            WarnAboutStaging(old, saved);
+            if (kept is not null && (binds || !Directory.Exists(beside)))
+            {
+                this.Warn($"The cluster's certificates are in {kept}, but commands that read {file} use {beside}. Move the folder there, "
+                    + "or specify -StagingPath.");
+            }
+
             WriteVerbose($"{file}: written");
             if (PassThru)
             {
@@ -115,42 +128,18 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             .Concat(topology.Members.SelectMany(member => member.ServerCertSans.Concat(member.PeerCertSans)));
     }
 
-    // Returns the topology with the stagingDir that leads from the file to the folder that the topology uses now.
-    private EtcdTopology WithStagingFolder(EtcdTopology topology, string file)
+    // Returns the topology with the token and the identity that the folder has recorded; null if the folder is not this cluster's.
+    private static EtcdTopology? WithStagedRecords(EtcdTopology topology, StagingFolder folder, string file)
     {
-        var used = new StagingFolder(FilePaths.New(this, MemberCommand.DefaultStagingOf(Topology)));
-        string beside = System.IO.Path.Join(System.IO.Path.GetDirectoryName(file), CommandText.StagingName);
-        string former = FilePaths.New(this, TopologyFiles.TryLoad(file)?.StagingDir ?? beside);
-        bool isOwn;
-        if (TopologyFiles.TryLoad(used.TopologyPath) is { } staged)
+        if (TopologyFiles.TryLoad(folder.TopologyPath) is not { } staged)
         {
-            // Without a file, only the current location suggests the folder. It may be that of an earlier cluster on the same hosts.
-            EtcdTopology recorded = topology.Path == file ? topology : TopologyStore.WithRecorded(topology, staged);
-            isOwn = TopologyStore.IsSameCluster(staged, recorded)
-                && (topology.Path is not null || recorded.InitialClusterToken == staged.InitialClusterToken);
-            topology = isOwn ? recorded : topology;
-        }
-        else
-        {
-            isOwn = File.Exists(used.CaCertificatePath) && !Directory.Exists(former);
+            return null;
         }
 
-        if (!isOwn || Topology.StagingDir is not null)
-        {
-            return topology;
-        }
+        EtcdTopology recorded = topology.Path == file ? topology : TopologyStore.WithRecorded(topology, staged);
 
-        return topology with { StagingDir = used.Path == beside || used.TopologyPath == file ? null : used.Path };
-    }
-
-    private void WarnAboutStaging(EtcdTopology? old, EtcdTopology saved)
-    {
-        string former = FilePaths.New(this, MemberCommand.DefaultStagingOf(old ?? saved with { StagingDir = null }));
-        string current = FilePaths.New(this, MemberCommand.DefaultStagingOf(saved));
-        if (former != current && new StagingFolder(former).HasCertificates)
-        {
-            this.Warn($"Commands that read {saved.Path} use the staging folder {current}, and not the certificates in {former}. To change "
-                + "that, edit stagingDir in the file.");
-        }
+        // Without a file, only the current location suggests the folder. It may be that of an earlier cluster on the same hosts.
+        bool isRecognized = topology.Path is not null || recorded.InitialClusterToken == staged.InitialClusterToken;
+        return isRecognized && TopologyStore.IsSameCluster(staged, recorded) ? recorded : null;
     }
 }

@@ -48,8 +48,7 @@ public abstract class MemberCommand : AsyncCmdlet
 
     /// <summary>
     /// The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder
-    /// etcd-staging next to the topology file, unless the topology has the field stagingDir. If the topology has no file, the default is
-    /// etcd-staging in the current location.
+    /// etcd-staging next to the topology file. If the topology has no file, the default is etcd-staging in the current location.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
@@ -62,8 +61,8 @@ public abstract class MemberCommand : AsyncCmdlet
     public virtual EtcdFailedMember[]? FailedMembers { get; set; }
 
     /// <summary>
-    /// Returns the staging folder of the file or the result that the topology was taken from, or else the topology's stagingDir, or else
-    /// etcd-staging next to its file.
+    /// Returns the staging folder of the file or the result that the topology was taken from, or else the one that its export has
+    /// kept, or else etcd-staging next to its file.
     /// </summary>
     internal static string DefaultStagingOf(EtcdTopology? topology)
     {
@@ -78,7 +77,8 @@ public abstract class MemberCommand : AsyncCmdlet
             return folder;
         }
 
-        return topology?.StagingDir ?? Path.Combine(folder, CommandText.StagingName);
+        // The operator may have moved the kept folder next to the file.
+        return Directory.Exists(topology?.KeptStagingPath) ? topology.KeptStagingPath : Path.Combine(folder, CommandText.StagingName);
     }
 
     /// <summary>Maps a topology file to its default staging folder, and returns any other path unchanged.</summary>

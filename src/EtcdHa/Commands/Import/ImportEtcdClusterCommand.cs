@@ -154,8 +154,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     public EtcdSshTarget[]? AddControlPlane { get; set; }
 
     /// <summary>
-    /// The staging folder to create. The default is the topology's stagingDir, or the folder etcd-staging next to the topology file. If
-    /// there is no topology file, the default is ./etcd-staging.
+    /// The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the
+    /// default is ./etcd-staging.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }

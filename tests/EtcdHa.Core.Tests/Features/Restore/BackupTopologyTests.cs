@@ -37,7 +37,7 @@ public sealed class BackupTopologyTests
 
     private static readonly Dictionary<Type, string> LeftOut = new()
     {
-        [typeof(EtcdTopology)] = "Path StagingDir CaKeyHost",
+        [typeof(EtcdTopology)] = "Path CaKeyHost",
         [typeof(EtcdSshSettings)] = SshOptions,
         [typeof(EtcdSshTarget)] = SshOptions + " HostKeyFingerprint ConfigFile Password SudoPassword KeyPassphrase",
     };

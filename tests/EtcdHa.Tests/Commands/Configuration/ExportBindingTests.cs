@@ -33,39 +33,36 @@ public sealed class ExportBindingTests : CommandTest
     [Theory]
     [InlineData("")]
     [InlineData("$topology = Import-EtcdTopology ./etcd-staging/topology.yaml;")]
-    public void The_variable_and_a_file_in_another_folder_keep_the_staging_folder(string imported)
+    public void A_variable_that_is_exported_to_another_folder_keeps_its_staging_folder_and_a_warning_names_it(string imported)
     {
         Run(Stage + imported);
-        Assert.Empty(Run("$topology | Export-EtcdTopology ./clusters/etcd.yaml").Warnings);
+        ScriptResult export = Run("$topology | Export-EtcdTopology ./clusters/etcd.yaml");
 
         Run("$ExecutionContext.SessionState.Path.SetLocation('clusters')");
-        EtcdCertificateSet[] sets = All<EtcdCertificateSet>("$topology | New-EtcdCertificateSet; New-EtcdCertificateSet ./etcd.yaml");
+        EtcdCertificateSet[] sets = All<EtcdCertificateSet>("$topology | New-EtcdCertificateSet");
 
+        Wording.Mentions(Assert.Single(export.Warnings), Folder["etcd-staging"], Folder["clusters/etcd-staging"]);
         Assert.Equal(Folder["clusters/etcd.yaml"], One<EtcdTopology>("$topology").Path);
         Assert.All(sets, set => Assert.Equal((Folder["etcd-staging"], EtcdChange.Unchanged), (set.StagingPath, set.Status)));
-        Assert.DoesNotContain("stagingDir", File.ReadAllText(Folder["etcd-staging/topology.yaml"]), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void In_a_repository_the_staging_folder_is_saved_as_a_relative_path_that_a_repeated_export_keeps()
+    public void The_variable_follows_a_staging_folder_that_was_moved_next_to_its_file()
     {
-        Directory.CreateDirectory(Folder[".git"]);
+        Run(Stage + "$topology | Export-EtcdTopology ./clusters/etcd.yaml");
+        Directory.Move(Folder["etcd-staging"], Folder["clusters/etcd-staging"]);
 
-        Run(Stage + "$topology | Export-EtcdTopology ./clusters/etcd.yaml;" + Topology + " | Export-EtcdTopology ./clusters/etcd.yaml");
+        EtcdCertificateSet[] sets = All<EtcdCertificateSet>("$topology | New-EtcdCertificateSet");
 
-        Assert.Contains("stagingDir: ../etcd-staging\n", File.ReadAllText(Folder["clusters/etcd.yaml"]), StringComparison.Ordinal);
+        Assert.All(sets, set => Assert.Equal((Folder["clusters/etcd-staging"], EtcdChange.Unchanged), (set.StagingPath, set.Status)));
     }
 
     [Theory]
-    [InlineData("$topology | Export-EtcdTopology ./etcd.yaml", "etcd.yaml")]
-    [InlineData(Topology + " -Name other | Export-EtcdTopology ./other/etcd.yaml", "other/etcd.yaml")]
-    [InlineData("New-EtcdTopology a=10.0.1.1 | Export-EtcdTopology ./other/etcd.yaml", "other/etcd.yaml")]
-    public void A_file_names_neither_the_default_staging_folder_nor_that_of_another_cluster(string export, string file)
-    {
-        Run(Stage + export);
-
-        Assert.DoesNotContain("stagingDir", File.ReadAllText(Folder[file]), StringComparison.Ordinal);
-    }
+    [InlineData("$topology | Export-EtcdTopology ./etcd.yaml")]
+    [InlineData(Topology + " -Name other | Export-EtcdTopology ./other/etcd.yaml")]
+    [InlineData("New-EtcdTopology a=10.0.1.1 | Export-EtcdTopology ./other/etcd.yaml")]
+    public void An_export_names_neither_the_default_staging_folder_nor_that_of_another_cluster(string export)
+        => Assert.DoesNotContain(Run(Stage + export).Warnings, warning => warning.Contains("-StagingPath", StringComparison.Ordinal));
 
     [Fact]
     public void A_script_that_runs_again_stages_the_token_of_its_file()
@@ -90,7 +87,7 @@ public sealed class ExportBindingTests : CommandTest
     }
 
     [Fact]
-    public void An_export_warns_if_the_file_stops_using_a_staging_folder_with_certificates()
+    public void An_export_warns_if_the_file_and_the_variable_each_have_a_staging_folder()
     {
         Run(Stage + "$topology | New-EtcdCertificateAuthority -StagingPath ./clusters/etcd-staging");
 
