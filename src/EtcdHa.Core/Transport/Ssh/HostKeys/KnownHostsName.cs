@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using System.Text;
 
@@ -12,12 +11,12 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 /// <param name="WithoutPort">Looked up if <paramref name="Text"/> has no entry; null if that has no port.</param>
 internal sealed record KnownHostsName(string Text, string? WithoutPort)
 {
-    // Characters that OpenSSH refuses to write into known_hosts (sshconnect.c, check_host_key), because they have a special meaning there.
-    // The signs of a command are refused too, because a topology can name ssh_config as its known_hosts file.
-    private static readonly SearchValues<char> Unrecordable = SearchValues.Create("@?*#[]|'\"\\, \t\r\n\0!=;$&`<>()");
-
-    /// <summary>Whether the name can be written to known_hosts.</summary>
-    public bool IsRecordable => !(WithoutPort ?? Text).AsSpan().ContainsAny(Unrecordable);
+    /// <summary>
+    /// Whether the name can be written to known_hosts. OpenSSH refuses only the characters that have a meaning there (sshconnect.c,
+    /// check_host_key). A topology can choose both the name and the file, so the name must not be a command or a path either.
+    /// </summary>
+    public bool IsRecordable
+        => (WithoutPort ?? Text).All(c => char.IsAsciiLetterOrDigit(c) || !char.IsAscii(c) || c is '.' or '-' or '_' or ':' or '%' or '+');
 
     public static KnownHostsName Of(string host, int port)
     {

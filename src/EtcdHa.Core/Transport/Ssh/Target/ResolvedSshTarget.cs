@@ -31,7 +31,7 @@ internal sealed record ResolvedSshTarget(
     /// <summary>The name to look up in known_hosts instead of the host and port (ssh_config(5), HostKeyAlias); null for no alias.</summary>
     public string? HostKeyAlias { get; init; }
 
-    /// <summary>False if the user's known_hosts is <c>none</c> or the null device, so that no new key can be trusted.</summary>
+    /// <summary>False if there is no known_hosts file that EtcdHa may add to, so that no new key can be trusted.</summary>
     public bool KeepsHostKeys { get; init; } = true;
 
     /// <summary>The files that list revoked host keys (ssh_config(5), RevokedHostKeys).</summary>

@@ -37,8 +37,23 @@ internal sealed class SshPaths(SshEnvironment environment)
     public static bool IsNullDevice(string path) => path == "/dev/null" || path.Equals("NUL", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Whether the user has a known_hosts file to which keys can be added. The system's file does not count.</summary>
-    public static bool KeepsHostKeys(IReadOnlyList<string>? named, SshConfigDefaults config)
-        => (named ?? config.HostKeyFiles("UserKnownHostsFile"))?.Any(path => !IsNullDevice(path)) ?? true;
+    /// <param name="isOwnConfig">False if a topology has named the ssh_config.</param>
+    public bool KeepsHostKeys(IReadOnlyList<string>? named, SshConfigDefaults config, bool isOwnConfig)
+    {
+        IEnumerable<string>? files = named ?? config.HostKeyFiles("UserKnownHostsFile");
+        if (files is null)
+        {
+            return true;
+        }
+
+        if (files.FirstOrDefault(path => !IsNullDevice(path)) is not { } first)
+        {
+            return false;
+        }
+
+        // A topology from elsewhere must not make EtcdHa append to a file such as ~/.bashrc or authorized_keys, also not through a link.
+        return (named is null && isOwnConfig) || HasKnownHostsName(new FileInfo(Expand(first)));
+    }
 
     /// <summary>The files do not have to exist.</summary>
     public string[] KnownHostsFiles(IReadOnlyList<string>? named, SshConfigDefaults config) =>
@@ -92,4 +107,17 @@ internal sealed class SshPaths(SshEnvironment environment)
     }
 
     private string? Variable(string name) => environment.Variable(name) is { Length: > 0 } value ? value : null;
+
+    private static bool HasKnownHostsName(FileInfo file)
+    {
+        try
+        {
+            FileSystemInfo target = file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true)!;
+            return target.Name.Contains("known", StringComparison.OrdinalIgnoreCase);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 }

@@ -95,7 +95,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
             ProxyTurns = proxy is not null && environment.HasTerminal ? Commands.TurnsOf(proxy) : null,
             KnownHostsCommand = policy == EtcdHostKeyPolicy.Pinned ? null : config.Commands.KnownHosts(),
             RevokedHostKeysFiles = [.. config.HostKeyFiles("RevokedHostKeys") ?? []],
-            KeepsHostKeys = SshPaths.KeepsHostKeys(own.KnownHostsFile ?? shared.KnownHostsFile, config),
+            KeepsHostKeys = _paths.KeepsHostKeys(own.KnownHostsFile ?? shared.KnownHostsFile, config, own.ConfigFile is null),
             HashKnownHosts = config.HashKnownHosts ?? false,
             KeepAliveInterval = config.KeepAliveInterval ?? TimeSpan.FromSeconds(15),
             CertificateFiles = _paths.CertificateFiles(own.CertificateFile ?? shared.CertificateFile, config),
