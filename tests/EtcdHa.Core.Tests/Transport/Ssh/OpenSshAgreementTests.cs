@@ -14,7 +14,7 @@ public sealed class OpenSshAgreementTests(SshdFixture fixture) : IClassFixture<S
 {
     // Only a proxy can reach this host, because nothing listens on its port.
     private const string Hidden = "Host etcd0\n Port 1\n";
-    private const string Unknown = "Host etcd0\n UserKnownHostsFile none\n";
+    private const string Unknown = "Host etcd0\n UserKnownHostsFile {home}/new\n";
 
     private static readonly Dictionary<string, Row> Rows = new()
     {
@@ -30,6 +30,8 @@ public sealed class OpenSshAgreementTests(SshdFixture fixture) : IClassFixture<S
         ["a second jump host with a ProxyCommand"] =
             new("Host etcd0\n ProxyJump bastion,inner\nHost inner\n HostName 127.1\n ProxyCommand {home}/trace never"),
         ["text before the banner"] = new(Hidden + " ProxyCommand sh -c 'echo Starting session; exec {home}/relay'"),
+        ["a proxy that writes the host's key, as FreeIPA's does"] =
+            new(Unknown + " ProxyCommand sh -c 'cp {home}/known_hosts {home}/new; exec {home}/relay'"),
         ["a proxy that fails"] = new("Host etcd0\n ProxyCommand false") { Error = EtcdError.SshProxyCommandFailed },
         ["a bastion that rejects the key"] = new("Host etcd0\n ProxyCommand {ssh} -o PubkeyAuthentication=no -W %h:%p bastion")
         {
@@ -85,6 +87,11 @@ public sealed class OpenSshAgreementTests(SshdFixture fixture) : IClassFixture<S
             Difference = "only weak algorithms",
         },
         ["StrictHostKeyChecking no"] = new("UserKnownHostsFile /dev/null\nStrictHostKeyChecking no")
+        {
+            Error = EtcdError.SshKnownHostsDisabled,
+            Difference = "`UserKnownHostsFile /dev/null`",
+        },
+        ["StrictHostKeyChecking no with a file"] = new(Unknown + " StrictHostKeyChecking no")
         {
             Error = EtcdError.SshHostKeyUnknown,
             Difference = "`StrictHostKeyChecking no`",

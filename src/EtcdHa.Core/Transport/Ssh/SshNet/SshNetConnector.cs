@@ -73,6 +73,9 @@ internal sealed class SshNetConnector : ISshConnector
         ResolvedSshTarget target, SshLogins logins, SshPasswordOffer password, CancellationToken cancellationToken)
     {
         KnownHosts knownHosts = KnownHostsStore.Load(target, cancellationToken);
+
+        // FreeIPA's proxy writes the host's key to a known_hosts file, which ssh reads only after the proxy has started.
+        bool mayHaveNewKeys = target.ProxyCommand is not null;
         while (true)
         {
             SshLogin login = await logins.PrepareAsync(password, DateTimeOffset.UtcNow, cancellationToken);
@@ -84,6 +87,15 @@ internal sealed class SshNetConnector : ISshConnector
             {
                 // The loop ends, because each retry is caused by a different key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
+            }
+            catch (EtcdSshHostKeyException e) when (e.Id == EtcdError.SshHostKeyUnknown && mayHaveNewKeys)
+            {
+                mayHaveNewKeys = false;
+                knownHosts = KnownHostsStore.Load(target, cancellationToken);
+                if (knownHosts.KnownTypes(target.KnownHostsName).Count == 0)
+                {
+                    throw;
+                }
             }
             finally
             {
