@@ -52,6 +52,29 @@ public sealed class FileFormatTests : IDisposable
     }
 
     [Theory]
+    [InlineData("-----END CERTIFICATE-----", "")]
+    [InlineData("\nMI", "\n!I")]
+    [InlineData(" CERTIFICATE", " TRUSTED CERTIFICATE")]
+    public void A_chain_whose_lowest_certificate_is_unreadable_is_refused_instead_of_trusting_its_issuer(string good, string bad)
+    {
+        File.WriteAllText(_temporary["damaged.crt"], Root.Pem + Issuing.Pem + Own.Pem.Replace(good, bad, StringComparison.Ordinal));
+
+        EtcdHaException error = Assert.ThrowsAny<EtcdHaException>(() => Import(_temporary["damaged.crt"], null, ""));
+
+        Assert.Equal(EtcdError.CertificateFileInvalid, error.Id);
+    }
+
+    [Fact]
+    public void Concatenated_DER_files_give_the_lowest_CA()
+    {
+        File.WriteAllBytes(_temporary["chain.der"], [.. Pem.Certificates(Root.Pem + Issuing.Pem + Own.Pem).SelectMany(der => der)]);
+
+        Import(_temporary["chain.der"], null, "");
+
+        RequireOwn(hasKey: false);
+    }
+
+    [Theory]
     [InlineData(Pkcs7)]
     [InlineData(Pkcs7 + " -outform DER")]
     [InlineData("x509 -in @own.crt -outform DER")]

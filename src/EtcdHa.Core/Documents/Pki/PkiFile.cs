@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.Pkcs;
 using Org.BouncyCastle.Asn1.X509;
@@ -16,7 +17,7 @@ namespace EtcdHa.Core.Documents.Pki;
 /// format, because Windows uses one extension for several. .NET's readers are not used, because they put keys into the key stores of
 /// Windows and macOS. Disposing the file zeroes its keys.
 /// </summary>
-internal sealed class PkiFile : IDisposable
+internal sealed partial class PkiFile : IDisposable
 {
     private readonly List<string> _certificates = [];
     private readonly List<byte[]> _keys = [];
@@ -102,7 +103,10 @@ internal sealed class PkiFile : IDisposable
         if (der.Length > 0 && der[0] == SequenceTag)
         {
             using var stream = new Asn1InputStream(new MemoryStream(der, 0, der == decoded ? length : der.Length));
-            AddDer(Asn1Sequence.GetInstance(stream.ReadObject()), passphrase);
+            while (stream.ReadObject() is { } item)
+            {
+                AddDer(Asn1Sequence.GetInstance(item), passphrase);
+            }
         }
 
         CryptographicOperations.ZeroMemory(decoded);
@@ -111,9 +115,17 @@ internal sealed class PkiFile : IDisposable
     private void AddPem(ReadOnlySpan<char> text, char[] passphrase)
     {
         AddKeyWithPemHeaders(text, passphrase);
+
+        // TryFind skips a damaged block. If that was etcd's CA, its issuer would be the lowest certificate, and become trusted.
+        int unread = CertificateStart().Count(text);
         while (PemEncoding.TryFind(text, out PemFields block))
         {
             string label = text[block.Label].ToString();
+            if (label == Pem.Certificate)
+            {
+                unread--;
+            }
+
             byte[] der = new byte[block.DecodedDataLength];
             Convert.TryFromBase64Chars(text[block.Base64Data], der, out _);
             if (label is Pem.RsaPrivateKey or Pem.EcPrivateKey or Pem.Pkcs8PrivateKey)
@@ -132,7 +144,12 @@ internal sealed class PkiFile : IDisposable
             CryptographicOperations.ZeroMemory(der);
             text = text[block.Location.End..];
         }
+
+        IsDamaged |= unread > 0;
     }
+
+    [GeneratedRegex("-----BEGIN [A-Z0-9 ]*CERTIFICATE-")]
+    private static partial Regex CertificateStart();
 
     // Active Directory Certificate Services labels a PKCS#7 chain as a CERTIFICATE.
     private static bool IsPkcs7(byte[] der)
