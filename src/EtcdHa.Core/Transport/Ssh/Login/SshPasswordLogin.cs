@@ -66,9 +66,16 @@ internal sealed partial class SshPasswordLogin : IDisposable
     /// enough, because sshd's prompts are in English.
     /// </summary>
     internal static bool IsPasswordPrompt(string question)
-        => question.Contains("password", StringComparison.OrdinalIgnoreCase) && !OtherSecret().IsMatch(question);
+    {
+        string words = UserAtHost().Replace(question, "");
+        return words.Contains("password", StringComparison.OrdinalIgnoreCase) && !OtherSecret().IsMatch(words);
+    }
 
-    [GeneratedRegex(@"\b(one[- ]?time|[th]?otp|(pass)?code|token|2fa|mfa|factor|new)\b", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"\S+@\S+")]
+    private static partial Regex UserAtHost();
+
+    [GeneratedRegex(
+        @"\b(one[- ]?time|[th]?otp|oath|s/key|yubikey|pin|(pass|token)?code|token|2fa|mfa|factor|new)\b", RegexOptions.IgnoreCase)]
     private static partial Regex OtherSecret();
 
     // Runs on the connection attempt's dedicated thread, so it may block.
