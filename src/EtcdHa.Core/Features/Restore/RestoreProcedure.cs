@@ -24,6 +24,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
 
     private ControlPlaneHosts? _controlPlane;
     private SalvagedObjects? _salvaged;
+    private bool _needsRollback;
 
     private ClusterRestore Restore => field ??= new(Context, request, QuorumGuard);
 
@@ -70,9 +71,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             {
                 Preconditions =
                 [
-                    token => request.RollsBack
-                        ? QuorumGuard.RequireStoppableForRestoreAsync(state.ToStop, token)
-                        : Restore.Checks.RequireQuorumLostAsync(state, token),
+                    token => RequireStoppableAsync(state, token),
                     token => Task.Run(() => state.OldHosts.RequireGone(request.Original ?? Topology, Context.StagingPath), token),
                     token => Task.Run(() => Restore.Checks.RequireRestorable(state), token),
                     token => ApiServers.RequireOriginalGoneAsync(token),
@@ -222,8 +221,28 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         return state;
     }
 
-    private static Task RequireChosenSource(RestoreState state)
-        => state.SourceRefusal is { } refusal ? Task.FromException(refusal) : Task.CompletedTask;
+    private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
+    {
+        if (request.RollsBack)
+        {
+            await QuorumGuard.RequireStoppableForRestoreAsync(state.ToStop, cancellationToken);
+            return;
+        }
+
+        try
+        {
+            await Restore.Checks.RequireQuorumLostAsync(state, cancellationToken);
+        }
+        catch (EtcdClusterException e) when (e.Id == EtcdError.ClusterHasQuorum)
+        {
+            _needsRollback = true;
+            throw;
+        }
+    }
+
+    // If the restore is refused for lack of -Rollback, the commands of this refusal would be refused too.
+    private Task RequireChosenSource(RestoreState state)
+        => state.SourceRefusal is { } refusal && !_needsRollback ? Task.FromException(refusal) : Task.CompletedTask;
 
     private string Summary(RestoreState state)
     {

@@ -24,7 +24,9 @@ public sealed class PipedBackupTests(OwnClusters clusters)
             T | Repair-EtcdMember -Member infra0 -Address {hosts[3].Address}
             """);
 
-        Assert.Equal("ClusterHasQuorum", folder.ErrorOf(Older));
+        var running = (EtcdHaException)Assert.Single(folder.Run(Older).Errors).Exception;
+        Assert.Equal(EtcdError.ClusterHasQuorum, running.Id);
+        Assert.DoesNotContain("path to confirm", running.Message + running.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal(
             "RestoreSourceAmbiguous", folder.ErrorOf(Older.Replace("-Last 1", "-Last 2", StringComparison.Ordinal) + " -Rollback"));
         folder.Succeed($"{Older} -Rollback -WhatIf");
