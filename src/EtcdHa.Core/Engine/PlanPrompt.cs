@@ -109,7 +109,7 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
         return [.. shown, .. Wrap([$"Not shown: {Plural.Of(hidden.Count, "changed line")}{names}."])];
     }
 
-    // Returns "--flag" for "  + - --flag=value", and "key" for "  - key: value".
+    // Returns "--flag" for "  + - --flag=value", "key" for "  - key: value", and "GOGC" for "  + - name: GOGC".
     private static string SettingIn(string changedLine) => Setting().Match(changedLine).Groups["name"].Value;
 
     private static string[] Wrap(IEnumerable<string> texts)
@@ -151,7 +151,7 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
         }
     }
 
-    [GeneratedRegex(@"^ *([-+] +)*(?<name>.*?)(=|: |$)")]
+    [GeneratedRegex(@"^ *([-+] +)*(name: )?(?<name>.*?)(=|: |:?$)")]
     private static partial Regex Setting();
 
     [GeneratedRegex(@"\n(?=\S)")]

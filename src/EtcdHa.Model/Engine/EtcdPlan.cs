@@ -56,12 +56,15 @@ public sealed record EtcdPlan : ICompactJson
 
             int hosts = Steps.Where(s => s.HostName is not null).DistinctBy(s => s.HostName).Count();
             int Count(EtcdChange change) => Steps.Count(s => s.Change == change);
+            int timers = Steps.Count(s => s.Change == EtcdChange.Restarted && s.Target.EndsWith(".timer", StringComparison.Ordinal));
+            int kubelets = Count(EtcdChange.Restarted) - timers;
             (int Count, string Text)[] counts =
             [
                 (Count(EtcdChange.Created), $"{Count(EtcdChange.Created)} to create"),
                 (Count(EtcdChange.Updated), $"{Count(EtcdChange.Updated)} to update"),
                 (Count(EtcdChange.MovedAside), $"{Count(EtcdChange.MovedAside)} to move aside"),
-                (Count(EtcdChange.Restarted), Plural.Of(Count(EtcdChange.Restarted), "kubelet restart")),
+                (timers, Plural.Of(timers, "timer restart")),
+                (kubelets, Plural.Of(kubelets, "kubelet restart")),
                 (Steps.Count(s => s.RestartsEtcd), Plural.Of(Steps.Count(s => s.RestartsEtcd), "etcd restart")),
             ];
             string changes = string.Join(", ", counts.Where(c => c.Count > 0).Select(c => c.Text));

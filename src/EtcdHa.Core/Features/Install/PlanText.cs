@@ -40,7 +40,7 @@ internal static class PlanText
         var changes =
             from step in plan.Steps
             where step.HostName is not null
-            let lines = TextDiff.ChangedLines(ShownDiff(step))
+            let lines = TextDiff.ChangedLines(WithVariableNames(ShownDiff(step)))
                 .Select(line => $"  {line[0]} {TerminalText.Cut(line[1..].Trim(), TerminalText.MaxSentence)}")
             where lines.Any()
             group step.Member by (step.Target, Lines: string.Join('\n', lines)) into same
@@ -129,6 +129,26 @@ internal static class PlanText
     private static string ShownDiff(EtcdPlanStep step) => step.Target.EndsWith("/kubeadmcfg.yaml", StringComparison.Ordinal)
         ? string.Join('\n', TextDiff.ChangedLines(step.Diff).Where(line => line.Length > 1 && char.IsAsciiLetter(line[1])))
         : step.Diff;
+
+    // A variable has its name and its value on two lines. Without the unchanged name, a new value would say nothing.
+    private static string WithVariableNames(string diff)
+    {
+        List<string> lines = [];
+        string variable = "";
+        foreach (string line in diff.Split('\n').Where(line => line.Length > 0))
+        {
+            string text = line[1..].Trim();
+            if (text.StartsWith("- name: ", StringComparison.Ordinal))
+            {
+                variable = text["- name: ".Length..];
+            }
+
+            bool isValue = variable.Length > 0 && text.StartsWith("value: ", StringComparison.Ordinal);
+            lines.Add(isValue ? $"{line[0]}{variable}: {text["value: ".Length..]}" : line);
+        }
+
+        return string.Join('\n', lines);
+    }
 
     private static void Cluster(StringBuilder text, EtcdPlan plan)
     {

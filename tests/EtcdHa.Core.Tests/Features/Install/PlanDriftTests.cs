@@ -93,5 +93,21 @@ public sealed class PlanDriftTests
         Assert.DoesNotContain("sesame", PlanText.Of(Now with { Topology = topology }), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_prompt_names_a_variable_whose_value_changes()
+    {
+        EtcdPlan plan = With(step => step with { Diff = "     - name: GOGC\n-      value: \"100\"\n+      value: \"50\"\n" });
+
+        Wording.Mentions(PlanText.Brief(plan), "- GOGC: \"100\"", "+ GOGC: \"50\"");
+    }
+
+    [Fact]
+    public void The_restart_of_the_backup_timer_is_not_called_a_kubelet_restart()
+    {
+        EtcdPlan plan = With(step => step with { Target = "etcdha-backup.timer", Change = EtcdChange.Restarted, RestartsEtcd = false });
+
+        Assert.StartsWith("Plan: 1 timer restart on 1 host;", plan.Summary, StringComparison.Ordinal);
+    }
+
     private static EtcdPlan With(Func<EtcdPlanStep, EtcdPlanStep> edit) => Now with { Steps = [edit(Now.Steps[0])] };
 }
