@@ -148,8 +148,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     public Task CreateCaAsync(CancellationToken cancellationToken) => _rotation.BeginAsync(
-        context.Topology with { EncryptionAlgorithm = request.KeyAlgorithm ?? context.Topology.EncryptionAlgorithm }, context.Clock.GetUtcNow(),
-        cancellationToken, request.NewCa);
+        context.Topology with { EncryptionAlgorithm = request.KeyAlgorithm ?? context.Topology.EncryptionAlgorithm },
+        context.Clock.GetUtcNow(), cancellationToken, request.NewCa);
 
     /// <summary>
     /// Places the CA file for the rotation phase, and restarts each member, because etcd reads that file only at startup. Skips a member

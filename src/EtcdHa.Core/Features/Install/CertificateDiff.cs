@@ -25,7 +25,8 @@ internal static class CertificateDiff
             step is FileStep file ? CertificateDocument.TryRead(Encoding.UTF8.GetString(file.Content.Span), out _) : null;
         string[] before = Settings(old.Extensions.AlternativeNames, old.KeyAlgorithm);
         string[] after = staged is null
-            ? Settings(KubeadmCertificates.LeafOf(topology, facts.Member, name).Renewing(old).AlternativeNames, topology.EncryptionAlgorithm)
+            ? Settings(
+                KubeadmCertificates.LeafOf(topology, facts.Member, name).Renewing(old).AlternativeNames, topology.EncryptionAlgorithm)
             : Settings(staged.Extensions.AlternativeNames, staged.KeyAlgorithm);
         return TextDiff.OfSettings(before, after);
     }
