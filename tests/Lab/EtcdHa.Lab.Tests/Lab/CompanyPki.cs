@@ -41,13 +41,13 @@ internal sealed class CompanyPki
         done
         """);
 
-    /// <summary>Runs the last two commands of a refusal's advice, and signs the requests in between.</summary>
+    /// <summary>Creates the requests as a refusal advises, signs them, and imports the certificates as it advises.</summary>
     public void SignAsAdvised(ErrorRecord refusal, Func<string, ScriptResult> succeed)
     {
         string[] advised = CommandsOf(refusal);
-        succeed(advised[^2]);
+        succeed(advised.Single(command => command.StartsWith("New-EtcdCertificateRequest ", StringComparison.Ordinal)));
         SignRequests();
-        succeed(advised[^1]);
+        succeed(advised.Single(command => command.StartsWith("Import-EtcdCertificate ", StringComparison.Ordinal)));
     }
 
     public static string[] CommandsOf(ErrorRecord error)

@@ -133,7 +133,7 @@ internal sealed class OperatorFolder : IDisposable
     public void RefreshAsAdvisedBy(string script)
     {
         string advice = Run(script).Errors[0].ErrorDetails.RecommendedAction;
-        Succeed(advice[advice.IndexOf("Import-EtcdCluster '", StringComparison.Ordinal)..]);
+        Succeed(advice[advice.IndexOf("Import-EtcdCluster '", StringComparison.Ordinal)..].Split('\n')[0]);
     }
 
     /// <summary>Runs a script in a separate process, and kills that process as soon as a shell condition succeeds on the host.</summary>

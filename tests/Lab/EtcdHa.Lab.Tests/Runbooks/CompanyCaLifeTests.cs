@@ -134,8 +134,8 @@ public sealed class CompanyCaLifeTests(OwnClusters clusters) : RunbookTest(clust
         RequireCluster([Members[0], Members[1], Spare]);
 
         MemberData.LoseHost(Members[1], Spare);
-        SignAsAdvisedAndRepeat(
-            $"Restore-EtcdCluster ./etcd.yaml -BackupPath ./backups -ClusterName prod -Address infra2={Members[2].Address}");
+        SignAsAdvisedAndRepeat("Restore-EtcdCluster ./etcd.yaml -BackupPath (Get-EtcdBackup ./backups).Path -ClusterName prod "
+            + $"-Address infra2={Members[2].Address}");
         RequireCluster(Members);
     }
 
