@@ -139,7 +139,8 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         }.When(state is { IsBeforeSigning: true, HasOldKey: false } && !request.IsRollback),
         new("switch-signer", $"Make {Target} the signing CA")
         {
-            Pending = OnMembers($"write the CA certificate file {Rotator.MemberCaPath}; on the host that keeps the CA key, also ca.key"),
+            Pending = OnMembers($"write the CA certificate file {Rotator.MemberCaPath}"
+                + (Topology.Members.Any(Topology.HoldsCaKey) ? "; on the host that keeps the CA key, also ca.key" : "")),
             Apply = token => Rotator.PlaceCaAsync(Reissue, token),
         },
         new("reissue-certificates", "Reissue the members' certificates without a restart, and verify that etcd presents them")
