@@ -60,7 +60,15 @@ internal sealed class SshCommandProcess : IDisposable
     public Task<int> Exited { get; }
 
     /// <summary>The end of the error output so far, as one line for the terminal.</summary>
-    public string Errors => TerminalText.Line(Encoding.UTF8.GetString(_errors).Trim(), TerminalText.MaxSentence).TrimEnd('.');
+    public string Errors
+    {
+        get
+        {
+            const StringSplitOptions NonEmpty = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
+            IEnumerable<string> lines = Encoding.UTF8.GetString(_errors).Split('\n', NonEmpty).Select(line => line.TrimEnd('.'));
+            return TerminalText.Line(string.Join("; ", lines), TerminalText.MaxSentence);
+        }
+    }
 
     /// <summary>Runs a command without input, and blocks until it exits.</summary>
     /// <param name="output">Receives the standard output in parts, on another thread; null to discard it.</param>
