@@ -197,7 +197,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         }
 
         // Where the members are reached by name, ssh_config and known_hosts usually have no entry for an address.
-        bool usesNames = topology.Members.Any(member => member.SshTargetOrDefault().Host != member.Address);
+        bool usesNames = topology.Members.Any(member => member.IsReachedByName());
         string hint = usesNames ? " Replace the address with the name that you use with ssh." : "";
         if (addresses.Count == 1)
         {

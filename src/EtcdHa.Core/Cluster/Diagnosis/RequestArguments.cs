@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
@@ -58,8 +59,13 @@ internal static class RequestArguments
             ("AllowOldRevision", restore.MayKeepRevision),
             ("AllowMissingEncryptionKey", restore.MayLackEncryptionKeys),
         ],
-        RepairMemberRequest { ChangesHost: true } repair
-            => [("Address", ReferenceEquals(repair.Repaired, repair.Member) ? new Placeholder("new host") : repair.Repaired.Address)],
+        RepairMemberRequest { ChangesHost: true } repair =>
+        [
+            ("Address", ReferenceEquals(repair.Repaired, repair.Member) ? new Placeholder("new host") : repair.Repaired.Address),
+
+            // ssh_config and known_hosts may have no entry for an address, so the login would miss its bastion and its user.
+            ("SshTarget", repair.Member.IsReachedByName() ? new Placeholder("its name for ssh") : null),
+        ],
         ChangeMemberRequest change
             => [change.Changed.Name == change.Member.Name ? ("Address", change.Changed.Address) : ("NewName", change.Changed.Name)],
         DefragmentRequest defragment => [("Offline", defragment.IsOffline)],

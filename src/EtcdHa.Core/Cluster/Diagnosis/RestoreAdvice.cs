@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.DataDirectory;
 using static EtcdHa.EtcdActionCondition;
@@ -89,9 +90,11 @@ internal static class RestoreAdvice
     private static Proposal OnNewHosts(ClusterFacts facts)
     {
         EtcdMember[] lost = [.. facts.Topology.Members.Where(member => !facts.CanChange(member))];
+        string dns = lost.Any(member => member.DnsName is not null) ? "point the members' DNS names to them, " : "";
+        string fields = lost.Any(member => member.IsReachedByName()) ? "addresses and SSH names" : "addresses";
         Proposal edit = Proposals.Manual(
             Effect.Reads,
-            $"Set up new hosts for {Proposals.Names(lost)}, put their addresses in the topology, and run Get-EtcdCluster again.", lost);
+            $"Set up new hosts for {Proposals.Names(lost)}, {dns}put their {fields} in the topology, and run Get-EtcdCluster again.", lost);
         Proposal move = Proposals.Manual(
             Effect.Reads,
             "Restore a backup on new hosts, which EtcdHa then manages: use -Address with a new address for "

@@ -46,6 +46,9 @@ internal static class MemberArguments
         };
     }
 
+    /// <summary>Checks whether SSH connects to a DNS name or an alias of ssh_config, instead of an IP address.</summary>
+    public static bool IsReachedByName(this EtcdMember member) => member.Ssh is { } ssh && DnsNames.AsHostName(ssh.Host) is not null;
+
     /// <summary>Checks whether a text, such as a flag's value or a patch, contains the member's IP address.</summary>
     public static bool IsMentionedIn(this EtcdMember member, string text) => AddressOf(member).IsMatch(text);
 
