@@ -28,6 +28,7 @@ internal sealed class CauseReader(ClusterFacts facts, ClusterHosts hosts, TimePr
         {
             Joining = [.. suspects.Where(member => facts.View.Find(member) is { HasStarted: false } or { IsLearner: true })],
             Replacements = replacements,
+            Unreachable = [.. facts.Unreachable.Where(member => facts.ReplacementOf(member) is null)],
             DataMinors = facts.OwnHosts.ToDictionary(host => host.Member, host => host.DataMinor),
         };
         FoundCauses found = await search.RunAsync(suspects, [.. own.Except(suspects)], cancellationToken);

@@ -135,6 +135,7 @@ internal sealed class ClusterFactsReader(
         var found = new HostFacts?[members.Count];
         var errors = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         ConcurrentBag<EtcdMember> timedOut = [];
+        ConcurrentBag<EtcdMember> behindFailedProxy = [];
         await Parallel.ForAsync(0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = ThrottleLimit }, async (i, _) =>
         {
             EtcdMember member = members[i];
@@ -156,6 +157,11 @@ internal sealed class ClusterFactsReader(
                     hosts.Remember(member, error);
                 }
 
+                if (HasProxyFailed(member, e))
+                {
+                    behindFailedProxy.Add(member);
+                }
+
                 // A host that accepts no connection has been given up before the limit for a host. A silent proxy does not show
                 // whether its host is dead or slow.
                 _slow[member] = e is OperationCanceledException or EtcdTimeoutException or EtcdSshException { IsLoginSlow: true }
@@ -172,8 +178,16 @@ internal sealed class ClusterFactsReader(
             Parts = parts,
             HostErrors = errors,
             TimedOutHosts = [.. members.Intersect(timedOut)],
+            HaveAllProxiesFailed = behindFailedProxy.Count == topology.Members.Count,
         };
     }
+
+    private bool HasProxyFailed(EtcdMember member, Exception error) => error switch
+    {
+        EtcdSshException ssh => ssh.IsProxySilent || ssh.Id is EtcdError.SshProxyCommandFailed or EtcdError.SshProxyLoginFailed,
+        OperationCanceledException => !hosts.IsConnected(member) && hosts.TargetOf(member).ProxyCommand is not null,
+        _ => false,
+    };
 
     // Checks the members' health while the hosts are inspected.
     private async Task<ClusterFacts> QueryAsync(Task<ClusterFacts> inspecting, FactParts parts, CancellationToken cancellationToken)

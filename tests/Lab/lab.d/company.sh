@@ -27,6 +27,7 @@ apply_company() {
     inside_network nft -f - <<END
 add table inet company
 add chain inet company firewall { type filter hook output priority 0; }
+add rule inet company firewall oif lo accept
 add rule inet company firewall ip daddr $(host_address infra4) tcp dport 2222 accept
 add rule inet company firewall ip daddr 10.0.0.0/24 tcp dport != 22 drop
 END

@@ -21,6 +21,9 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
 
     public bool IsSuspect => isSuspect;
 
+    /// <summary>Whether the topology file may not list the host yet, so that a printed cmdlet would skip it.</summary>
+    public bool IsNewHost { get; init; }
+
     /// <summary>The minor version that the member's database needs; null if it was not read.</summary>
     public int? DataMinor { get; init; }
 
@@ -42,7 +45,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
         NodeName = subject.Kind == HostKind.KubernetesNode ? Member.Name : null,
         OwnSettings = subject.Kind == HostKind.Dedicated ? "the topology, and then run the installation again" : null,
         Start = Start,
-        Pull = subject.Kind == HostKind.Dedicated ? CommandText.For(subject.Topology, "Install-EtcdImage") : null,
+        Pull = subject.Kind == HostKind.Dedicated && !IsNewHost ? CommandText.For(subject.Topology, "Install-EtcdImage") : null,
     };
 
     /// <summary>Whether etcd is meant to run here, and does not.</summary>

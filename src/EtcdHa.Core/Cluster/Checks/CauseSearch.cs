@@ -26,6 +26,12 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
     /// <summary>The members that are moving to new hosts, with their new addresses. Only their DNS names are checked.</summary>
     public IReadOnlyList<EtcdMember> Replacements { get; init; } = [];
 
+    /// <summary>The members whose hosts were not reached. Only their DNS names are checked, because SSH may use the same names.</summary>
+    public IReadOnlyList<EtcdMember> Unreachable { get; init; } = [];
+
+    /// <summary>Whether a command is adding the suspects, and has not saved their hosts in the topology file yet.</summary>
+    public bool AreSuspectsNew { get; init; }
+
     /// <summary>The minor versions that the members' databases need, if the caller has read them.</summary>
     public IReadOnlyDictionary<EtcdMember, int?> DataMinors { get; init; } = new Dictionary<EtcdMember, int?>();
 
@@ -59,7 +65,9 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         }
 
         Examination[] examinations = [.. all.Where(host => host.IsSuspect).Select(host => host.Examination(RuledOut(host)))];
-        return new(causes, examinations) { Failures = _failures };
+        bool hasNoLookup = names.Length > 1 && probes.Length > 0
+            && probes.All(probe => names.All(name => probe.Names.StateOf(name) == NameState.Unknown));
+        return new(causes, examinations) { Failures = _failures, HasNoLookup = hasNoLookup };
 
         IEnumerable<string> RuledOut(CauseChecks host)
         {
@@ -94,6 +102,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
             var host = new CauseChecks(subject, isSuspect, answer, ClockSample.Of(sent, clock.GetUtcNow(), answer.Values("clock")))
             {
                 DataMinor = DataMinors.GetValueOrDefault(member),
+                IsNewHost = isSuspect && AreSuspectsNew,
             };
 
             // Throws here if the answer is unreadable.
@@ -121,7 +130,8 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
             where host.IsSuspect || host.Symptoms.IsRunning
             from name in NamedEndpoint.Of(topology, host.Member)
             select name with { HostAddresses = host.Addresses, IsListening = EndpointOf(host, name.Port).IsListening == true };
-        return inspected.Concat(Replacements.SelectMany(member => NamedEndpoint.Of(topology, member))).Where(name => name.IsRequired);
+        IEnumerable<NamedEndpoint> others = Replacements.Concat(Unreachable).SelectMany(member => NamedEndpoint.Of(topology, member));
+        return inspected.Concat(others).Where(name => name.IsRequired);
     }
 
     // Healthy members have shown that their ports are open, but not that their names are right: etcd keeps its connections.
@@ -179,6 +189,13 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         if (result.Severity != EtcdCheckSeverity.Error)
         {
             return null;
+        }
+
+        // The record of a dead host may have been changed or deleted on purpose, so it explains nothing.
+        if (Unreachable.Contains(name.Member))
+        {
+            Message remedy = Message.Join([$"Skip this step if the host of {name.Member} is gone.", result.Remedy]);
+            return new(DnsNameWrong, name.Member, result.Finding, Effect.ChangesHost | Effect.ConnectsMembers, remedy);
         }
 
         // An etcd that does not run has another cause, unless it is the one that cannot find its peers.

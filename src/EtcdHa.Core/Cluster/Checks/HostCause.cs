@@ -48,6 +48,9 @@ internal sealed record FoundCauses(IReadOnlyList<HostCause> Causes, IReadOnlyLis
     /// <summary>Why a host could not be inspected, by its address.</summary>
     public IReadOnlyDictionary<string, string> Failures { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Whether the members have DNS names, and no host could look up any of them.</summary>
+    public bool HasNoLookup { get; init; }
+
     public Examination? Of(EtcdMember member) => Examinations.FirstOrDefault(examined => examined.Member.Name == member.Name);
 
     /// <summary>Returns the first cause that keeps a member down; null if none was found.</summary>

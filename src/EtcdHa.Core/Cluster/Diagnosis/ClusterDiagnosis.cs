@@ -11,6 +11,7 @@ internal static class ClusterDiagnosis
     // In the order in which the findings should be resolved: causes come before their symptoms.
     private static readonly Func<ClusterFacts, IEnumerable<Finding>>[] Rules =
     [
+        NotCheckedFindings.OfProxy,
         NotCheckedFindings.OfTimeout,
         AccessFindings.OfLocks,
         MountFindings.Of,

@@ -30,6 +30,17 @@ internal static class NotCheckedFindings
         yield return new Finding(CheckFailed, NotChecked, null, $"the status is incomplete: {evidence}", facts.Commands.WaitLonger());
     }
 
+    /// <summary>Comes first too. The other steps stay, because a proxy fails in the same way if its hosts are dead.</summary>
+    public static IEnumerable<Finding> OfProxy(ClusterFacts facts)
+    {
+        if (facts.HaveAllProxiesFailed)
+        {
+            yield return new Finding(
+                CheckFailed, NotChecked, null, "no host was reached through the ProxyCommand, so the cluster may well be healthy",
+                Proposals.Manual(Effect.Reads, "Check the bastion or gateway first. The other steps apply only if it works."));
+        }
+    }
+
     private static Proposal[] FixLogin(ClusterFacts facts, EtcdMember member)
     {
         if (facts.View.Find(member) is not { ServingState: EtcdServingState.Serving })
@@ -53,6 +64,13 @@ internal static class NotCheckedFindings
             yield return new Finding(
                 CheckFailed, NotChecked, member.Name, $"{HostChecks}: {facts.HostErrors.GetValueOrDefault(member.Name, "no answer")}",
                 FixLogin(facts, member));
+        }
+
+        if (facts.Causes.HasNoLookup)
+        {
+            yield return new Finding(
+                CheckFailed, NotChecked, null, "the members' DNS names were not checked, because no host got an answer to its lookups",
+                Proposals.Manual(Effect.Reads, "Check the hosts' DNS servers. Without them, a restarted member cannot find its peers."));
         }
 
         foreach (EtcdMember member in facts.OwnHosts.Where(h => h.FreeBytes is null).Select(h => h.Member))

@@ -105,7 +105,8 @@ internal static class HostCredentials
                 HostSession session = await hosts.OpenUnlessSilentAsync(member, token);
                 return await ReadFilesAsync(session, CertificateFile.OfMember(topology, member), only, token);
             }
-            catch (EtcdHaException e) when (e.Id is EtcdError.RemoteCommandTimeout or EtcdError.SshConnectTimeout or EtcdError.SshNoAnswer)
+            catch (EtcdHaException e) when (e.Id is EtcdError.RemoteCommandTimeout or EtcdError.SshConnectTimeout or EtcdError.SshNoAnswer
+                or EtcdError.SshProxyCommandFailed or EtcdError.SshProxyLoginFailed)
             {
                 timedOut(e);
                 return null;

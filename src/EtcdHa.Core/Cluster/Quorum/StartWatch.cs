@@ -19,6 +19,8 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
     private FoundCauses _found = FoundCauses.None;
     private HashSet<string> _hopeless = [];
 
+    public bool IsAddingMember { get; init; }
+
     public bool IsQuorumImpossible => !QuorumRule.IsMajority(topology.Members.Count - _hopeless.Count, topology.Members.Count);
 
     /// <summary>Returns why waiting for a member cannot help; null if it can.</summary>
@@ -56,7 +58,8 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
         if (suspects.Length > 0 && clock.GetElapsedTime(_searchedAt) >= (awaitsRepeat ? RepeatInterval : Interval))
         {
             EtcdMember[] others = [.. topology.Members.Except(suspects).Where(hosts.IsConnected)];
-            Add(await new CauseSearch(topology, hosts, clock).RunAsync(suspects, others, cancellationToken));
+            var search = new CauseSearch(topology, hosts, clock) { AreSuspectsNew = IsAddingMember };
+            Add(await search.RunAsync(suspects, others, cancellationToken));
         }
     }
 

@@ -48,6 +48,9 @@ internal sealed partial record ClusterFacts
     /// <summary>The members whose hosts accept connections, but are too slow for the inspection or for the health check.</summary>
     public IReadOnlyList<EtcdMember> SlowHosts { get; init; } = [];
 
+    /// <summary>Whether every host is behind a ProxyCommand that failed or stayed silent.</summary>
+    public bool HaveAllProxiesFailed { get; init; }
+
     /// <summary>Whether the time ran out before all facts were read.</summary>
     public bool IsCutOff { get; init; }
 

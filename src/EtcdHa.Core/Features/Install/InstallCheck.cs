@@ -168,7 +168,7 @@ internal sealed record InstallCheck
         bool mayChange = !context.Settings.IsDryRun;
         TimeSpan timeout = CatchUpTimeout > context.Settings.HealthTimeout ? CatchUpTimeout.Value : context.Settings.HealthTimeout;
         var kubeletDelay = new KubeletDelay(topology, context.Hosts, context.Run.Log, context.Clock);
-        var watch = new StartWatch(topology, context.Hosts, context.Clock);
+        var watch = new StartWatch(topology, context.Hosts, context.Clock) { IsAddingMember = CatchUpTimeout is not null };
         context.Events.Progress(null, "Waiting until the cluster is healthy");
         IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
             () => context.Etcd.CheckAsync(topology, cancellationToken), IsSettled, timeout, ReportAsync, context.Clock, cancellationToken);

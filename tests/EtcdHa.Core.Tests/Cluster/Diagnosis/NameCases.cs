@@ -15,6 +15,7 @@ internal static class NameCases
     private const string Stale = "name|infra2|10.0.0.5 \nname-connect|infra2|10.0.0.5|124|\nname-connect|infra2|10.0.0.8|0|";
 
     private static readonly ModelHost Up = ModelHost.Healthy;
+    private static readonly ModelHost Gone = Up with { Pod = Pod.Exited, IsReachable = false };
 
     public static IReadOnlyDictionary<string, Func<ClusterFacts>> All { get; } = new Dictionary<string, Func<ClusterFacts>>
     {
@@ -22,12 +23,18 @@ internal static class NameCases
         ["name: no record"] = () => Search(CutOff(), "name|infra2|"),
         ["name: a stale record during a replacement"] = () => Search(Replacing(), "name|infra2|10.0.0.8 "),
         ["name: a replacement is unfinished"] = () => Search(Replacing(), "name|infra2|10.0.0.9 "),
+        ["name: no record for a host that SSH reaches by that name"] = () => Search(Unreached(), "name|infra2|"),
+        ["name: no lookup gets an answer"] =
+            () => Named(External(Up, Up, Up)) with { Causes = FoundCauses.None with { HasNoLookup = true } },
+        ["name: the proxy fails for every host"] = () => External(Gone, Gone, Gone) with { HaveAllProxiesFailed = true },
         ["name: a stale record on a control plane host"] = () => OnControlPlane(works: true),
         ["name: a stale record stops an API server"] = () => OnControlPlane(works: false),
     };
 
     private static ClusterFacts CutOff()
         => Named(FactEdits.WithLastHost(External(Up, Up, Up with { Pod = Pod.Exited }), _ => FactEdits.Healthy.Hosts[^1]));
+
+    private static ClusterFacts Unreached() => Named(External(Up, Up, Gone), new("infra2"));
 
     private static ClusterFacts Replacing()
     {
@@ -54,9 +61,9 @@ internal static class NameCases
         return KubernetesCases.With(KubernetesCases.Idle, KubernetesCases.Host(KubernetesCases.Running, answers));
     }
 
-    private static ClusterFacts Named(ClusterFacts facts)
+    private static ClusterFacts Named(ClusterFacts facts, EtcdSshTarget? ssh = null)
     {
-        EtcdMember named = facts.Topology.Members[2] with { DnsName = "infra2" };
+        EtcdMember named = facts.Topology.Members[2] with { DnsName = "infra2", Ssh = ssh };
         EtcdTopology topology = facts.Topology with { Members = [.. facts.Topology.Members.Take(2), named] };
         IEnumerable<EtcdQuorumMember> entries = facts.Quorum.Members.Select(entry => entry.Name != named.Name ? entry : entry with
         {

@@ -29,6 +29,11 @@ public sealed class CompanyTests : IDisposable
         Assert.Equal(before, ReadHosts());
         _company.RequireWorking();
 
+        using IDisposable bastionIsDown = Firewall.Refuse("tcp dport 2222");
+        EtcdClusterStatus blind = _company.Status();
+        Assert.Equal(EtcdClusterState.Unknown, blind.State);
+        Wording.Mentions(blind.NextSteps[0].Description, "bastion");
+
         string[] ReadHosts() => [.. _company.Hosts.Take(3).Select(host => host.Fingerprint() + host.Processes())];
     }
 
@@ -94,12 +99,16 @@ public sealed class CompanyTests : IDisposable
         Assert.NotEqual(oldCertificate, _company.ControlPlane.Sha256(ClientCertificate));
 
         LabEnvironment.Lab("cut", dead.Name);
-        spare.Root("/usr/lib/etcdha-lab/import-images etcd/3.5.16-0");
         string repair = $"Repair-EtcdMember ./etcd.yaml -Member infra2 -Address {spare.Address} -SshTarget etcd3.corp.test";
         pki.SignAsAdvised(Refused(repair, "CaKeyMissing"), _company.Succeed);
         ErrorRecord stale = _company.Run(repair).Errors[0];
         Wording.Mentions(stale, $"etcd2.corp.test resolves to {dead.Address}", "nothing was changed");
         CompanyNetwork.MoveName("etcd2.corp.test", dead, spare);
+
+        // Install-EtcdImage would skip the spare, which the topology file does not list yet.
+        ErrorRecord withoutImage = Refused(repair, "MemberBlocked");
+        Assert.DoesNotContain("Install-EtcdImage", withoutImage.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
+        spare.Root("/usr/lib/etcdha-lab/import-images etcd/3.5.16-0");
         _company.Succeed(repair);
         _company.RequireWorking();
 
