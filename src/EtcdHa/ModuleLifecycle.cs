@@ -56,23 +56,27 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
         {
             foreach (string path in Directory.EnumerateFiles(Folder, "*.dll"))
             {
+                var name = new AssemblyName(Path.GetFileNameWithoutExtension(path));
                 try
                 {
-                    LoadFromAssemblyName(new(Path.GetFileNameWithoutExtension(path)));
+                    LoadFromAssemblyName(name);
                 }
                 catch (Exception e) when (e is FileLoadException or BadImageFormatException)
                 {
-                    throw new EtcdStagingException(e, EtcdError.ModuleFileBlocked, path, e.GetBaseException().Message.Trim().TrimEnd('.'));
+                    string reason = e.GetBaseException().Message.Trim().TrimEnd('.');
+                    throw new EtcdStagingException(e, EtcdError.ModuleFileBlocked, PathOf(name), reason);
                 }
             }
         }
 
         // Returns null for .NET, PowerShell and EtcdHa.Model, so that the default context supplies them.
         protected override Assembly? Load(AssemblyName assemblyName)
+            => PathOf(assemblyName) is { } path ? LoadFromAssemblyPath(path) : null;
+
+        private static string? PathOf(AssemblyName name)
         {
-            string file = assemblyName.Name + ".dll";
-            string? path = Array.Find([Path.Combine(Compiled, file), Path.Combine(Folder, file)], File.Exists);
-            return path is null ? null : LoadFromAssemblyPath(path);
+            string file = name.Name + ".dll";
+            return Array.Find([Path.Combine(Compiled, file), Path.Combine(Folder, file)], File.Exists);
         }
     }
 }

@@ -44,8 +44,12 @@ public sealed class LanguageModeTests
             File.Copy(file, copy);
         }
 
-        // No policy can be set here, so an invalid file stands for a blocked one.
-        folder.Write("bin/Dependencies/YamlDotNet.dll", "blocked");
+        // No policy can be set here, so an invalid file stands for a blocked one. A package also has a precompiled copy.
+        foreach (string library in Directory.GetFiles(folder["bin"], "YamlDotNet.dll", SearchOption.AllDirectories))
+        {
+            File.WriteAllText(library, "blocked");
+        }
+
         string import = $"try {{ Import-Module '{folder["EtcdHa.psd1"]}' -ErrorAction Stop }} catch {{ $_.Exception.Message }}";
 
         PwshResult result = Pwsh.Run("-Command", $"$ExecutionContext.SessionState.LanguageMode = 'ConstrainedLanguage'; {import}");
