@@ -42,7 +42,7 @@ internal sealed class FilesComponent : HostComponent
 
         if (target.Topology.HoldsCaKey(target.Member))
         {
-            yield return "copy the CA's private key to this host, which is the topology's caKeyHost, if necessary";
+            yield return "copy the CA's private key to this host, the topology's caKeyHost, if necessary";
         }
     }
 
