@@ -36,6 +36,11 @@ public sealed class PrintedRequestTests
         // A removed member would exit and leave its watchdog behind.
         cluster.Kill(2);
 
+        // A request that infra0 forwards to a dead leader gets no answer. A linearizable read waits for the new leader.
+        string read = $"curl -fsS -m 5 --cacert {cluster.PathOf("ca.crt")} --cert {cluster.PathOf("peer0.crt")} "
+            + $"--key {cluster.PathOf("peer0.key")} -d '{{\"key\":\"eA==\"}}' https://{cluster.Addresses[0]}:2379/v3/kv/range";
+        Assert.Equal(0, (await PasteAsync($"for try in $(seq 30); do {read} && exit 0; sleep 1; done; exit 1")).ExitCode);
+
         // etcd can refuse a removal until the other members have been connected for five seconds.
         (int exitCode, string output) = await PasteAsync($"for try in $(seq 30); do {remove} && exit 0; sleep 1; done; exit 1");
         Assert.True(exitCode == 0, output);
