@@ -21,7 +21,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
         string removes = $"Remove-EtcdMember -MemberId {id}";
 
         // The advice quotes an ID that starts with a digit, because PowerShell could read it as a number.
-        Assert.Matches($"Remove-EtcdMember -MemberId '?{id}", Run<EtcdAction>(
+        Assert.Matches($"^Remove-EtcdMember '.*/topology.yaml' -MemberId '?{id}", Run<EtcdAction>(
             "($topology | Get-EtcdCluster -StagingPath $staging).NextSteps | Where-Object Condition -eq None")[0].Command);
         Assert.Matches(
             $"^member {id} ", Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging")).Actual);

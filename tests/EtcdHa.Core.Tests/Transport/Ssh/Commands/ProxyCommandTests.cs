@@ -114,7 +114,7 @@ public sealed class ProxyCommandTests(SshdFixture fixture) : IClassFixture<SshdF
         EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => home.ConnectAsync().Guarded());
 
         Assert.Equal(EtcdError.SshProxyCommandFailed, error.Id);
-        Wording.Mentions(error.Message, home.PathOf(".ssh/config:2"), "code 7", "token\uFFFD[2J expired");
+        Wording.Mentions(error.Message, home.PathOf(".ssh/config:2"), "code 7", "token\uFFFD[2J; expired");
         Assert.InRange(error.Message.Length, 0, 1500);
     }
 
