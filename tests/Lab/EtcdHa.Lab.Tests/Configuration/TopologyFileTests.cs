@@ -40,8 +40,7 @@ public sealed class TopologyFileTests(OwnClusters clusters)
         File.AppendAllText(folder.TopologyFile, "serverCertSANs: [etcd.example.com]\n");
         string edited = File.ReadAllText(folder.TopologyFile);
 
-        string advice = folder.Run("New-EtcdCertificateSet ./etcd.yaml -Reissue").Errors[0].ErrorDetails.RecommendedAction;
-        string command = advice.Split('\n')[^1].Trim();
+        string command = CompanyPki.CommandsOf(folder.Run("New-EtcdCertificateSet ./etcd.yaml -Reissue").Errors[0])[0];
         folder.Succeed(command);
 
         Assert.Equal($"Import-EtcdCluster '{folder.TopologyFile}' -IncludeCaKey", command);
