@@ -136,7 +136,7 @@ internal sealed class ProxyCommandStream : Stream
         return length;
     }
 
-    /// <summary>After the proxy has ended, the data is discarded; only a read reports the end.</summary>
+    /// <summary>After the proxy has exited, the data is discarded. Only a read reports the exit.</summary>
     public override void Write(byte[] buffer, int offset, int count)
     {
         try

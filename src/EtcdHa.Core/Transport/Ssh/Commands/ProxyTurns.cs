@@ -21,6 +21,6 @@ internal sealed class ProxyTurns
         }
     }
 
-    /// <summary>Call it when a proxy has reached its host, or has ended.</summary>
+    /// <summary>Call it when a proxy has reached its host, or has exited.</summary>
     public void Release() => _firstEnded.TrySetResult();
 }

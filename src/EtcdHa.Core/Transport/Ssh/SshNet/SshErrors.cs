@@ -89,7 +89,7 @@ internal static class SshErrors
     public static EtcdSshException ConnectionLost(Exception? cause, ResolvedSshTarget target, ProxyCommandStream? proxy = null) =>
         new(cause, EtcdError.SshConnectionLost, target.ToString()) { Subject = target.ToString(), Remark = proxy?.Remark() };
 
-    /// <param name="what">How the proxy has ended, with its output.</param>
+    /// <param name="what">The exit code of the proxy, or that it closed its output, and what it wrote.</param>
     public static EtcdSshException ProxyFailed(Exception? cause, ResolvedSshTarget target, string what)
     {
         string source = target.ProxyCommand!.Source;
