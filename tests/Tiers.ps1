@@ -159,6 +159,9 @@ $tiers = @{
         }
         members     = @{ Needs = 'lab'; Jobs = { New-CiJob members } }
 
+        # The README's commands run the demonstration for everyone who cannot start the lab.
+        demonstration = $demonstration
+
         # The build checks the code style and runs the analyzers. "dotnet format" would compile everything again to do the same.
         format      = @{
             Needs = 'analyzers'
@@ -225,6 +228,5 @@ $tiers.Soak.acceptance = @{
         $isX64 ? (New-PesterJob acceptance-wine '-Wine') : @{ Name = 'acceptance-wine'; Skip = 'Wine needs an x86-64 machine' }
         New-OlderPowerShellJob 7.4
         New-OlderPowerShellJob 7.5
-        & $demonstration.Jobs
     }
 }

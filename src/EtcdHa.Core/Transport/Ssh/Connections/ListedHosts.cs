@@ -21,9 +21,12 @@ internal sealed class ListedHosts : ISshConnector
         Add(names);
     }
 
-    /// <summary>Returns the names of a topology's members and control plane hosts.</summary>
+    /// <summary>Returns the names of the hosts of a topology's members and control plane. A member on loopback has no host.</summary>
     public static IEnumerable<string> NamesIn(EtcdTopology topology)
-        => topology.Members.Select(m => m.SshTargetOrDefault()).Concat(topology.ControlPlaneHosts()).Select(host => host.Host);
+    {
+        IEnumerable<EtcdSshTarget> memberHosts = topology.Members.Where(m => !MemberRules.IsLocal(m)).Select(m => m.SshTargetOrDefault());
+        return memberHosts.Concat(topology.ControlPlaneHosts()).Select(host => host.Host);
+    }
 
     public bool Contains(string name) => _names.ContainsKey(IpLiteral.Canonical(name));
 
