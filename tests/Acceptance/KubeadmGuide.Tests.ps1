@@ -235,7 +235,7 @@ Describe 'A failed connection to a host' {
 
     It 'reports <Id> as <Type>' -ForEach @(
         @{ Id = 'SshHostUnreachable'; Type = 'EtcdHa.EtcdSshException'; Target = { New-EtcdSshTarget $address -Port 2 -UserName ubuntu @keys } }
-        @{ Id = 'SshHostKeyUnknown'; Type = 'EtcdHa.EtcdSshHostKeyException'; Target = { New-EtcdSshTarget $address -UserName ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile (Join-Path $TestDrive 'none') } }
+        @{ Id = 'SshHostKeyUnknown'; Type = 'EtcdHa.EtcdSshHostKeyException'; Target = { New-EtcdSshTarget $address -UserName ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile (Join-Path $TestDrive 'known_hosts') } }
         @{ Id = 'SshAuthenticationFailed'; Type = 'EtcdHa.EtcdSshAuthenticationException'; Target = { New-EtcdSshTarget $address -UserName nobody @keys } }
         @{ Id = 'SudoPasswordRequired'; Type = 'EtcdHa.EtcdSudoException'; Target = { New-EtcdSshTarget $address -UserName operator @keys } }
     ) {

@@ -124,11 +124,11 @@ Describe 'A command that is copied from a terminal of 80 columns' -Tag Readme {
             Wait-Prompt (++$terminal.Prompts)
         }
 
-        # Selects the line that starts with a word, and the following lines while they are continued.
+        # Selects the first run of indented commands that start with a word, each with its continuation lines.
         function Copy-Command([string] $Screen, [string] $Word) {
-            $pattern = '(?m)^ {6}' + $Word + ' (.*[`\\]\n)*.*'
+            $pattern = '(?m)(^ +' + $Word + ' (.*[`\\]\n)*.*\n)+'
             $Screen | Should -Match $pattern
-            [regex]::Match($Screen, $pattern).Value
+            [regex]::Match($Screen, $pattern).Value.TrimEnd()
         }
 
         $terminal = @{ Prompts = 1 }
@@ -172,11 +172,11 @@ Describe 'A command that is copied from a terminal of 80 columns' -Tag Readme {
     }
 
     It 'runs if it comes from an error' {
-        [IO.File]::WriteAllBytes("$root/ca.der", [Convert]::FromBase64String(-join ((Get-Content "$root/ca.crt") -notmatch '^-')))
-        $screen = Send-Terminal 'Import-EtcdCertificateAuthority ../ca.der -StagingPath ./new'
+        "10.0.0.6 $(ssh-keygen -y -f $env:ETCDHA_LAB_KEY)" | Set-Content "$root/known_hosts"
+        $screen = Send-Terminal 'New-EtcdTopology infra0=10.0.0.6 -KnownHostsFile ../known_hosts | Install-EtcdKubeletService'
 
-        $null = Send-Terminal (Copy-Command $screen openssl)
+        $null = Send-Terminal (Copy-Command $screen ssh-keygen)
 
-        Get-Content "$root/ca.der.pem" | Should -Be (Get-Content "$root/ca.crt")
+        Get-Content "$root/known_hosts" | Should -BeNullOrEmpty
     }
 }
