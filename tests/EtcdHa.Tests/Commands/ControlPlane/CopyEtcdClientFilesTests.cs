@@ -88,7 +88,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
             Folder.Write("known_hosts", "");
             Run(
                 "$target = New-EtcdSshTarget 127.0.0.1 -Port $listener.LocalEndpoint.Port -UserName admin -IdentityFile ./id_rsa "
-                + "-KnownHostsFile ./known_hosts -ConnectTimeout 10m");
+                + "-KnownHostsFile ./known_hosts -ConnectTimeout 30s");
             EtcdEndpointHealth[] rows = All<EtcdEndpointHealth>(
                 "$topology | Test-EtcdClusterHealth -From $target -Client ApiServer -ResponseTimeout 1 -ErrorAction Ignore");
             Assert.Equal(3, rows.Length);
