@@ -34,6 +34,12 @@ internal sealed class UnreachableProbe(
             return ids.Any(clusterIds.Contains) ? UnreachableState.Answering : UnreachableState.Gone;
         }
 
+        // An open peer port is no sign of life if the inspection of the host has found another cluster's etcd there.
+        if (hosts.IsForeign(member))
+        {
+            return UnreachableState.Gone;
+        }
+
         return peerPort switch
         {
             ConnectResult.Accepted => UnreachableState.Listening,

@@ -94,13 +94,6 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         EtcdMember member = peer.Member!;
         UnreachableState found = await probe.ObserveAsync(member, Cluster.ClusterIds, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
-
-        // An open peer port is no sign of life if the inspection of the host has found another cluster's etcd there.
-        if (found != UnreachableState.Answering && context.Hosts.IsForeign(member))
-        {
-            found = UnreachableState.Gone;
-        }
-
         if (request.IsStoppedBy(member, found))
         {
             return new(peer, OldHostState.Running) { Lost = found };
