@@ -101,7 +101,9 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
         File.Delete(Path.Combine(staging, "pki/etcd/ca.key"));
         string before = hosts[0].Root($"sha256sum {Ca}.*");
         using IDisposable server = all[3].Inject(
-            "cp /bin/sleep /root/kube-apiserver; systemd-run --unit=api-stand-in /root/kube-apiserver 3600", "systemctl stop api-stand-in");
+            "cp /bin/sh /root/kube-apiserver; systemd-run --unit=api-stand-in /root/kube-apiserver -c 'sleep 3600; true' "
+                + $"--etcd-servers=https://{hosts[0].Address}:2379",
+            "systemctl stop api-stand-in");
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
         Rotate("-Phase TrustBoth").RequireNoErrors();
