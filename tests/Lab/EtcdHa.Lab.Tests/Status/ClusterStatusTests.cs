@@ -63,13 +63,12 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void The_status_recommends_replacing_a_dead_host_whose_member_has_an_unknown_state()
     {
-        string repair = $"Repair-EtcdMember -Member {Hosts[2].Name} -Address <new host>";
         using IDisposable _ = Firewall.Drop($"ip daddr {Hosts[2].Address} tcp dport {{ 22, 2379, 2380 }}");
 
         string shown = Run<string>($"{Status} | Out-String -Width 300").Single();
         EtcdMemberStatus member = Run<EtcdMemberStatus>($"$topology | Get-EtcdMember -StagingPath $staging")[2];
 
-        Assert.Contains(repair, shown, StringComparison.Ordinal);
+        Wording.Mentions(shown, "Repair-EtcdMember", $"-Member {Hosts[2].Name}", "-Address <new host>");
         Assert.Equal(EtcdMemberState.Unknown, member.State);
     }
 }
