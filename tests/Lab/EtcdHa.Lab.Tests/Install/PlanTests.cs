@@ -23,7 +23,8 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         Assert.Empty(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -WhatIf").RequireNoErrors().Output);
 
         string shown = string.Join('\n', _session.HostLines.Skip(said));
-        Assert.All(plan.Steps, s => Assert.Contains(s.Target, shown, StringComparison.Ordinal));
+        Wording.Mentions(shown, [.. plan.Steps.Where(step => step.HostName is not null).Select(step => step.Target)]);
+        Wording.Mentions(shown, [.. plan.Steps.Where(step => step.HostName is null).Select(step => step.Action)]);
         Assert.Equal(before, Fingerprints(hosts));
         Assert.False(Directory.Exists(_session.Get<string>("staging")[0]));
         Assert.All(plan.Hosts, h => Assert.False(h.IsEtcdRunning));
