@@ -68,7 +68,7 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
         string shown = Run<string>($"{Status} | Out-String -Width 300").Single();
         EtcdMemberStatus member = Run<EtcdMemberStatus>($"$topology | Get-EtcdMember -StagingPath $staging")[2];
 
-        Wording.Mentions(shown, "Repair-EtcdMember", $"-Member {Hosts[2].Name}", "-Address <new host>");
+        Assert.Matches($@"Repair-EtcdMember '[^']+/topology\.yaml'[\s`]+-Member {Hosts[2].Name}[\s`]+-Address <new host>", shown);
         Assert.Equal(EtcdMemberState.Unknown, member.State);
     }
 }
