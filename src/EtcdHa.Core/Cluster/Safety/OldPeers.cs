@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
@@ -102,9 +103,21 @@ internal static class OldPeers
     private static IEnumerable<OldPeer> OnHosts(ClusterFacts facts) =>
     [
         .. facts.OwnHosts.SelectMany(host => Of(
-            facts, host.StoredMembers?.Current ?? [], $"the data of {host.Member}", mayBeSilent: facts.RoleOf(host) != HostRole.Member)),
+            facts, MemberListOf(facts, host), $"the data of {host.Member}", mayBeSilent: facts.RoleOf(host) != HostRole.Member)),
         .. InConfigurations(facts),
     ];
+
+    // A restore reads every database. The status reads only those of unhealthy members, and gets the list of the others from etcd.
+    private static IEnumerable<EtcdSnapshotMember> MemberListOf(ClusterFacts facts, HostFacts host)
+    {
+        if (host.StoredMembers is { } stored)
+        {
+            return stored.Current;
+        }
+
+        ClusterSide? side = facts.View.Sides.FirstOrDefault(one => one.Members.Contains(host.Member));
+        return side?.List?.Select(entry => new EtcdSnapshotMember(entry.Id, entry.Name) { PeerUrls = entry.PeerUrls }) ?? [];
+    }
 
     private static IEnumerable<OldPeer> Of(ClusterFacts facts, IEnumerable<EtcdSnapshotMember> members, string source, bool mayBeSilent) =>
         from member in members

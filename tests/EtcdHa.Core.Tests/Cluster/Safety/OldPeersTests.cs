@@ -1,3 +1,5 @@
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Tests.Cluster.Diagnosis;
@@ -39,6 +41,19 @@ public sealed class OldPeersTests
         OldPeer peer = Assert.Single(OldPeers.Of(facts, new(facts.Topology.Members) { Survivor = "infra0" }));
 
         Assert.Equal(("10.0.0.8", false), (peer.Url.Host, peer.MayBeSilent));
+    }
+
+    [Fact]
+    public void The_advice_for_a_rollback_names_a_peer_that_only_the_member_list_of_a_healthy_member_has()
+    {
+        ClusterFacts facts = ModelFacts.Of(new([ModelHost.Healthy]), host => host with { StoredMembers = null });
+        EtcdClusterMember replaced = new("2", "infra1", [$"https://{Peer}:2380"], [], IsLearner: false);
+        EtcdEndpointHealth row = facts.Quorum.Members[0].Health! with { Member = facts.Topology.Members[0] };
+        facts = facts.With(facts.View with { Sides = [new([row], [replaced])] });
+
+        EtcdAction restore = RestoreAdvice.PlanUse(facts, facts.Copies.OfType<SnapshotCopy>().Single(), replacesRunning: true);
+
+        Assert.Contains($"-LostMember {Peer}", restore.Command, StringComparison.Ordinal);
     }
 
     [Theory]

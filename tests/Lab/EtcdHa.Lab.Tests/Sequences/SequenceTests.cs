@@ -77,6 +77,11 @@ public sealed class SequenceTests(OwnClusters clusters)
     public void A_restore_that_finds_etcd_on_a_replaced_host_succeeds_after_the_printed_stop()
         => Replay("cluster 3 3.5.16 no-ca-key; cut 0; replace 0; reinstall 0,1,2; recover");
 
+    // Shortened from seeds 924881582 and 924881587. The empty members start a cluster with the member list in their flags.
+    [LabFact]
+    public void A_cluster_that_starts_empty_with_the_address_of_a_replaced_host_is_rolled_back()
+        => Replay("cluster 3 3.5.30 ca-key guide; reinstall 1; replace 1; recover; backup; wipe 1,0,2; recover");
+
     // Without variables the seeds are always the same, so that a failure in CI is caused by the commit and not by the choice of seeds.
     [LabFact]
     public void A_series_of_seeds_breaks_no_rule()
