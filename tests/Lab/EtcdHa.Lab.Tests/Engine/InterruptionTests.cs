@@ -255,6 +255,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     [LabFact]
     public void An_interrupted_rebuild_on_another_host_resumes()
     {
+        using var home = new OpenSshHome();
         Build();
         Write();
         Folder.Succeed("T | Backup-EtcdCluster ./backups; Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force");
@@ -263,7 +264,8 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         _interrupter.Input = "";
 
         Interrupt(
-            $"Restore-EtcdCluster -BackupPath ./backups -ClusterName 'infra0,infra1,infra2' -Address infra2={_hosts[3].Address}",
+            $"Restore-EtcdCluster -BackupPath ./backups -ClusterName 'infra0,infra1,infra2' -Address infra2={_hosts[3].Address} "
+                + $"-Destination . -ConfirmHost {string.Join(", ", Members.Select(host => host.Address))}",
             () => { }, "ClusterHasQuorum");
 
         Assert.Contains(_hosts[3].Address, Witness.Ctl("ctl member list"), StringComparison.Ordinal);
