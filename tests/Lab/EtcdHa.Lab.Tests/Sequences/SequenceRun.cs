@@ -261,6 +261,7 @@ internal sealed partial class SequenceRun : IDisposable
     {
         EndFaults();
         List<string> followed = [];
+        HashSet<string> logsRead = [];
         bool hasWaited = false;
         while (true)
         {
@@ -271,6 +272,7 @@ internal sealed partial class SequenceRun : IDisposable
             AdvisedAction? next = actions
                 .Where(action => action.Command.Length > 0 || action.AsksForNewHosts || action.ShellCommands.Length > 0)
                 .Where(action => action.IsProblem || !IsHealthy(Now))
+                .Where(action => !logsRead.Contains(action.Command))
                 .FirstOrDefault(
                     action => action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host, hasWaited, _backups, _data));
             if (next is null)
@@ -321,6 +323,12 @@ internal sealed partial class SequenceRun : IDisposable
             ViolationException.ThrowIf(!result.IsSuccess && !hasRecovered, "f", $"the advised command was {result}: {next}");
             followed.Add($"{Cmdlet().Match(next.Command)} {result}");
             hasWaited = false;
+
+            // Reading a log changes nothing, so the status advises it again. An operator then goes on to the next step.
+            if (next.Command.StartsWith("Get-EtcdLog ", StringComparison.Ordinal))
+            {
+                logsRead.Add(next.Command);
+            }
         }
     }
 
