@@ -124,7 +124,7 @@ internal sealed class ClusterFactsReader(
         }
 
         EtcdMember[] silent = [.. facts.Unreachable.Where(member => !facts.Answers(member))];
-        TimeSpan timeout = printsRestore ? PeerProbe.Timeout : Limits.Member * 0.6;
+        TimeSpan timeout = printsRestore ? PeerProbe.Timeout : Limits.Peer;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(timeout);
         var probe = new UnreachableProbe(topology, hosts, etcd, [.. facts.OwnHosts.Select(host => host.Member)], timeout);
@@ -138,9 +138,7 @@ internal sealed class ClusterFactsReader(
         var errors = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         ConcurrentBag<EtcdMember> timedOut = [];
         ConcurrentBag<EtcdMember> behindFailedProxy = [];
-
-        // Other commands may never query the members of dead hosts.
-        OutageWaits? waits = Request is RestoreRequest ? new(topology, members, hosts, etcd) : null;
+        OutageWaits waits = new(topology, members, hosts, etcd);
         await Parallel.ForAsync(0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = ThrottleLimit }, async (i, _) =>
         {
             EtcdMember member = members[i];
@@ -156,7 +154,7 @@ internal sealed class ClusterFactsReader(
                 _slow[member] = clock.GetElapsedTime(start) > Limits.SilentHost;
                 if (host.ClusterId is null || host.ClusterId == topology.ClusterId)
                 {
-                    waits?.Begin(member, cancellationToken);
+                    BeginWaits(member);
                 }
             }
             catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
@@ -183,10 +181,7 @@ internal sealed class ClusterFactsReader(
                 }
             }
         });
-        if (waits is not null)
-        {
-            await waits.EndAsync();
-        }
+        await waits.EndAsync();
 
         return WithStagingFolder(found.OfType<HostFacts>()) with
         {
@@ -195,6 +190,19 @@ internal sealed class ClusterFactsReader(
             TimedOutHosts = [.. members.Intersect(timedOut)],
             HaveAllProxiesFailed = behindFailedProxy.Count == topology.Members.Count,
         };
+
+        // Other commands may never query the members of dead hosts.
+        void BeginWaits(EtcdMember inspected)
+        {
+            if (Request is RestoreRequest)
+            {
+                waits.BeginForRestore(inspected, cancellationToken);
+            }
+            else if (parts.HasFlag(FactParts.Peers))
+            {
+                waits.BeginForStatus(inspected, Limits.Peer, cancellationToken);
+            }
+        }
     }
 
     private bool HasProxyFailed(EtcdMember member, Exception error) => error switch
@@ -300,7 +308,7 @@ internal sealed class ClusterFactsReader(
         Task<FoundCauses> causes = parts.HasFlag(FactParts.Causes)
             ? new CauseReader(facts, hosts, clock).ReadAsync(cancellationToken)
             : Task.FromResult(FoundCauses.None);
-        PeerChecks? peers = parts.HasFlag(FactParts.Peers) && StatusClient is { } client ? new(facts, client, Limits.Member * 0.6) : null;
+        PeerChecks? peers = parts.HasFlag(FactParts.Peers) && StatusClient is { } client ? new(facts, client, Limits.Peer) : null;
         Task<string[]> listening = peers?.ListeningUnlistedAsync(cancellationToken) ?? Task.FromResult<string[]>([]);
         Task<PeerUrlCheck[]> peerUrls = peers?.PeerUrlsAsync(cancellationToken) ?? Task.FromResult<PeerUrlCheck[]>([]);
         PeerLink[] links = peers is null ? [] : await peers.LinksAsync(cancellationToken);

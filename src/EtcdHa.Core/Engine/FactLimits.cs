@@ -20,6 +20,9 @@ internal sealed record FactLimits(TimeSpan Cluster, TimeSpan Member, TimeSpan Ho
     /// <summary>The time for the second health check of a member that was connected, but slow.</summary>
     public TimeSpan SlowMember => Cluster / 6;
 
+    /// <summary>The time in which one member's host must reach another member.</summary>
+    public TimeSpan Peer => Member * 0.6;
+
     /// <summary>The time for each later request to a member that has answered.</summary>
     public TimeSpan Request => Cluster / 4;
 

@@ -15,21 +15,40 @@ internal sealed class OutageWaits(EtcdTopology topology, IReadOnlyList<EtcdMembe
 
     /// <summary>Does nothing unless another host is silent.</summary>
     /// <param name="inspected">A member whose host has just been inspected.</param>
-    public void Begin(EtcdMember inspected, CancellationToken cancellationToken) => _waits.Add(WaitAsync(inspected, cancellationToken));
+    public void BeginForRestore(EtcdMember inspected, CancellationToken cancellationToken)
+        => _waits.Add(WaitForRestoreAsync(inspected, cancellationToken));
+
+    /// <summary>Does nothing unless the silent hosts cost the quorum. A status already waits for the leader itself.</summary>
+    /// <param name="inspected">A member whose host has just been inspected.</param>
+    /// <param name="timeout">The time for one connection.</param>
+    public void BeginForStatus(EtcdMember inspected, TimeSpan timeout, CancellationToken cancellationToken)
+        => _waits.Add(WaitForStatusAsync(inspected, timeout, cancellationToken));
 
     /// <summary>Never throws, because the later checks meet the same errors and report them.</summary>
     public async Task EndAsync() => await Task.WhenAll(_waits).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    private async Task WaitAsync(EtcdMember inspected, CancellationToken cancellationToken)
+    private async Task WaitForRestoreAsync(EtcdMember inspected, CancellationToken cancellationToken)
     {
         EtcdMember[] silent = [.. members.Where(hosts.IsSilent)];
-        if (silent.Length == 0)
+        if (silent.Length > 0)
         {
-            return;
+            Task probing = ProbeAsync(inspected, silent, PeerProbe.Timeout, cancellationToken);
+            await Task.WhenAll(probing, etcd.CheckAsync(topology, cancellationToken));
         }
+    }
 
-        var probe = new UnreachableProbe(topology, hosts, etcd, [inspected], PeerProbe.Timeout);
-        Task probing = Task.WhenAll(silent.Select(member => probe.ObserveAsync(member, [], cancellationToken)));
-        await Task.WhenAll(probing, etcd.CheckAsync(topology, cancellationToken));
+    private async Task WaitForStatusAsync(EtcdMember inspected, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        EtcdMember[] silent = [.. members.Where(hosts.IsSilent)];
+        if (!QuorumRule.IsMajority(members.Count - silent.Length, members.Count))
+        {
+            await ProbeAsync(inspected, silent, timeout, cancellationToken);
+        }
+    }
+
+    private async Task ProbeAsync(EtcdMember from, EtcdMember[] silent, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var probe = new UnreachableProbe(topology, hosts, etcd, [from], timeout);
+        await Task.WhenAll(silent.Select(member => probe.ObserveAsync(member, [], cancellationToken)));
     }
 }

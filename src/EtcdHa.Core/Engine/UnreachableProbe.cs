@@ -18,8 +18,6 @@ namespace EtcdHa.Core.Engine;
 internal sealed class UnreachableProbe(
     EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient etcd, IReadOnlyList<EtcdMember> reachable, TimeSpan timeout)
 {
-    private SilentPorts? Silent => hosts.Silent?.Ports;
-
     /// <summary>Only the client port shows the cluster ID, but only the peer port must be open between the members.</summary>
     /// <param name="clusterIds">The IDs that count as this cluster.</param>
     public async Task<UnreachableState> ObserveAsync(
@@ -54,7 +52,7 @@ internal sealed class UnreachableProbe(
     private async Task<string?> ReadClusterIdAsync(EtcdMember from, EtcdMember member, CancellationToken cancellationToken)
     {
         Uri url = new(member.ClientUrl(topology));
-        if (Silent?.ErrorOf(PortOf(url, from)) is not null)
+        if (hosts.Ports.ErrorOf(PortOf(url, from)) is not null)
         {
             return null;
         }
@@ -78,7 +76,7 @@ internal sealed class UnreachableProbe(
     private async Task<ConnectResult> TestPeerPortAsync(EtcdMember from, EtcdMember member, CancellationToken cancellationToken)
     {
         Uri url = new(member.ListenPeerUrl(topology));
-        if (Silent?.ErrorOf(PortOf(url, from)) is not null)
+        if (hosts.Ports.ErrorOf(PortOf(url, from)) is not null)
         {
             return ConnectResult.Failed;
         }
@@ -94,7 +92,7 @@ internal sealed class UnreachableProbe(
 
     // An unknown result also ends the watch. The next caller tries for itself, and a rejected login is not repeated in the background.
     private void Watch(EtcdMember from, EtcdMember member, Uri url, Exception error)
-        => Silent?.Add(PortOf(url, from), error, async token => await ConnectAsync(from, member, url, token) != ConnectResult.Failed);
+        => hosts.Ports.Add(PortOf(url, from), error, async token => await ConnectAsync(from, member, url, token) != ConnectResult.Failed);
 
     // Needs no TLS handshake, so that an overloaded member is noticed as quickly as an idle one. A tunnel comes first, because it takes
     // none of the host's few SSH sessions.

@@ -15,13 +15,17 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     private readonly CancellationTokenSource _closing = new();
     private readonly ConcurrentDictionary<HostKey, EtcdHaException> _unreported = new();
     private readonly ConcurrentDictionary<HostKey, EtcdMember> _redirects = new();
+    private readonly SilentPorts _ownPorts = new();
     private HostRun? _run;
 
     /// <summary>The connector, if it remembers silent hosts.</summary>
     public SilentHosts? Silent { get; init; }
 
+    /// <summary>The ports of <see cref="Silent"/>. Without it, they are remembered and probed until these sessions are closed.</summary>
+    public SilentPorts Ports => Silent?.Ports ?? _ownPorts;
+
     /// <inheritdoc cref="SilentPorts.Returns"/>
-    public int Returns => Silent?.Ports.Returns ?? 0;
+    public int Returns => Ports.Returns;
 
     /// <summary>Null for a read-only command.</summary>
     public IHostGuard? Guard { get; set; }
@@ -80,13 +84,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     }
 
     /// <summary>Probes the silent hosts and members now, so that one that has just returned is not left out.</summary>
-    public async Task ProbeSilentAsync(CancellationToken cancellationToken)
-    {
-        if (Silent is not null)
-        {
-            await Silent.Ports.ProbeAgainAsync(cancellationToken);
-        }
-    }
+    public Task ProbeSilentAsync(CancellationToken cancellationToken) => Ports.ProbeAgainAsync(cancellationToken);
 
     /// <summary>
     /// Saves the error of a failed inspection. The next call to <see cref="OpenAsync"/> for that host throws it instead of connecting
@@ -123,7 +121,11 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         => _sessions.TryGetValue(KeyOf(member), out Lazy<Task<HostSession>>? session) && session.Value.IsCompletedSuccessfully;
 
     /// <summary>Checks whether a login is still waiting for the host's first byte, or has waited for it in vain.</summary>
-    public bool IsSilent(EtcdMember member) => Silent?.IsSilent(resolve(Redirected(member))) == true;
+    public bool IsSilent(EtcdMember member)
+    {
+        ResolvedSshTarget target = resolve(Redirected(member));
+        return connector.SilenceOf(target) > TimeSpan.Zero || Ports.ErrorOf(SilentHosts.PortOf(target)) is not null;
+    }
 
     /// <summary>Null unless the running command holds the host's lock.</summary>
     public HostSession? LockedSession(EtcdMember member)
@@ -219,6 +221,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// <summary>Also cancels the logins that are in progress.</summary>
     public async ValueTask DisposeAsync()
     {
+        _ownPorts.Dispose();
         await _closing.CancelAsync();
         await Task.WhenAll(_sessions.Values.Select(session => CloseAsync(session.Value)));
         _sessions.Clear();

@@ -12,7 +12,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Engine;
 
-/// <summary>A restore waits for each dead port once, and for all of them at the same time.</summary>
+/// <summary>A restore and a status wait for each dead port once, and for all of them at the same time.</summary>
 [Integration]
 public sealed class OutageWaitsTests : IAsyncLifetime
 {
@@ -49,10 +49,7 @@ public sealed class OutageWaitsTests : IAsyncLifetime
     {
         _survivorHost = await TestHost.CreateAsync();
         _silent = new(new Connector(this));
-        _hosts = new(_silent, m => new(m.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, HangGuard.Never))
-        {
-            Silent = _silent,
-        };
+        _hosts = new(_silent, TargetOf) { Silent = _silent };
     }
 
     public async ValueTask DisposeAsync()
@@ -78,6 +75,22 @@ public sealed class OutageWaitsTests : IAsyncLifetime
         _deadLogin.SetException(new EtcdSshException(EtcdError.SshNoAnswer, Lost, 10));
 
         Assert.Equal([Lost], (await reading.Guarded()).Unreachable);
+    }
+
+    [Fact]
+    public async Task A_status_waits_for_the_port_of_a_dead_member_only_once_and_during_the_login()
+    {
+        using var files = new TemporaryFolder();
+        await using ClusterHosts hosts = new(new Connector(this), TargetOf);
+        FakeHealth etcd = Etcd with { IsHealthy = (_, _) => false, Answers = member => member == Survivor };
+        var reader = new ClusterFactsReader(Topology, files["staging"], hosts, etcd, TimeProvider.System);
+
+        Task<ClusterFacts> reading = reader.ReadAsync(Topology.Members, FactParts.Hosts | FactParts.Quorum | FactParts.Peers, Token);
+        await HangGuard.UntilAsync(() => _tunnels > 0 && _peerTunnels > 0);
+        _deadLogin.SetException(new EtcdSshException(EtcdError.SshNoAnswer, Lost, 10));
+
+        Assert.Equal(UnreachableState.Gone, (await reading.Guarded()).UnreachableStates[Lost.Name]);
+        Assert.Equal(1, _tunnels);
     }
 
     [Fact]
@@ -159,6 +172,9 @@ public sealed class OutageWaitsTests : IAsyncLifetime
 
         Assert.Equal(UnreachableState.Unchecked, await ObserveAsync());
     }
+
+    private static ResolvedSshTarget TargetOf(EtcdMember member)
+        => new(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, HangGuard.Never);
 
     private Task<UnreachableState> ObserveAsync(string clusterId = ClusterId)
         => new UnreachableProbe(Topology, _hosts, Etcd, [Survivor], HangGuard.Never).ObserveAsync(Lost, [clusterId], Token);

@@ -61,8 +61,6 @@ internal sealed class SilentHosts(ISshConnector connector) : ISshConnector, IDis
 
     public TimeSpan SilenceOf(ResolvedSshTarget target) => connector.SilenceOf(target);
 
-    public bool IsSilent(ResolvedSshTarget target) => SilenceOf(target) > TimeSpan.Zero || Ports.ErrorOf(PortOf(target)) is not null;
-
     /// <summary>Returns a connector that treats every host like <see cref="UnlessSilentAsync"/>.</summary>
     public ISshConnector ForOptionalHosts(TimeSpan? limit = null) => new OptionalHosts(this, limit);
 
