@@ -88,7 +88,9 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         EtcdTopology topology, EtcdMember from, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)
     {
         EtcdRoute route = new(Route.Connector, Route.Targets) { From = from.SshTargetOrDefault() };
-        EtcdAccess access = await AccessAsync(topology, cancellationToken);
+
+        // The longer time for requests is for a member that has answered the health check.
+        EtcdAccess access = await AccessAsync(topology, cancellationToken) with { RequestTimeout = call.Timeout };
         return await new HealthProbe(new EtcdHealthClient(), route).CallAsync(topology, member, call, access, cancellationToken);
     }
 
