@@ -23,35 +23,50 @@ internal sealed class UnreachableProbe(
     public async Task<UnreachableState> ObserveAsync(
         EtcdMember member, IEnumerable<string?> clusterIds, CancellationToken cancellationToken)
     {
-        Task<ConnectResult[]> connecting = Task.WhenAll(reachable.Select(from => TestPeerPortAsync(from, member, cancellationToken)));
-        string?[] answers = await Task.WhenAll(reachable.Select(from => ReadClusterIdAsync(from, member, cancellationToken)));
+        // The peer port is tested at the address, so that a failure of DNS does not look like a dead member.
+        Uri peerUrl = new(member.ListenPeerUrl(topology));
+        Task<ConnectResult[]> connecting = Task.WhenAll(reachable.Select(from => TestPortAsync(from, member, peerUrl, cancellationToken)));
+        (string? ClusterId, bool IsOpen)[] clientPort =
+            await Task.WhenAll(reachable.Select(from => ObserveClientPortAsync(from, member, cancellationToken)));
         ConnectResult peerPort = (await connecting).DefaultIfEmpty(ConnectResult.Unknown).Max();
-        string[] ids = [.. answers.OfType<string>()];
+        string[] ids = [.. clientPort.Select(port => port.ClusterId).OfType<string>()];
         if (ids.Length > 0)
         {
             return ids.Any(clusterIds.Contains) ? UnreachableState.Answering : UnreachableState.Gone;
         }
 
-        // An open peer port is no sign of life if the inspection of the host has found another cluster's etcd there.
+        // An open port is no sign of life if the inspection of the host has found another cluster's etcd there.
         if (hosts.IsForeign(member))
         {
             return UnreachableState.Gone;
         }
 
-        return peerPort switch
+        if (peerPort == ConnectResult.Accepted || clientPort.Any(port => port.IsOpen))
         {
-            ConnectResult.Accepted => UnreachableState.Listening,
-            ConnectResult.Unknown => UnreachableState.Unchecked,
-            _ => UnreachableState.Gone,
-        };
+            return UnreachableState.Listening;
+        }
+
+        return peerPort == ConnectResult.Unknown ? UnreachableState.Unchecked : UnreachableState.Gone;
     }
 
     private static string PortOf(Uri url, EtcdMember from) => $"{url.Authority} from {from.Address}";
 
-    /// <summary>Returns null if the member does not answer that host.</summary>
-    private async Task<string?> ReadClusterIdAsync(EtcdMember from, EtcdMember member, CancellationToken cancellationToken)
+    // The query needs a tunnel and a certificate that the member accepts. A plain connection needs neither.
+    private async Task<(string? ClusterId, bool IsOpen)> ObserveClientPortAsync(
+        EtcdMember from, EtcdMember member, CancellationToken cancellationToken)
     {
         Uri url = new(member.ClientUrl(topology));
+        if (await ReadClusterIdAsync(from, member, url, cancellationToken) is { } id)
+        {
+            return (id, IsOpen: true);
+        }
+
+        return (null, await TestPortAsync(from, member, url, cancellationToken) == ConnectResult.Accepted);
+    }
+
+    /// <summary>Returns null if the member does not answer that host.</summary>
+    private async Task<string?> ReadClusterIdAsync(EtcdMember from, EtcdMember member, Uri url, CancellationToken cancellationToken)
+    {
         if (hosts.Ports.ErrorOf(PortOf(url, from)) is not null)
         {
             return null;
@@ -72,10 +87,8 @@ internal sealed class UnreachableProbe(
         }
     }
 
-    // Uses the address, so that a failure of DNS does not look like a dead member.
-    private async Task<ConnectResult> TestPeerPortAsync(EtcdMember from, EtcdMember member, CancellationToken cancellationToken)
+    private async Task<ConnectResult> TestPortAsync(EtcdMember from, EtcdMember member, Uri url, CancellationToken cancellationToken)
     {
-        Uri url = new(member.ListenPeerUrl(topology));
         if (hosts.Ports.ErrorOf(PortOf(url, from)) is not null)
         {
             return ConnectResult.Failed;

@@ -38,6 +38,8 @@ public sealed class OutageWaitsTests : IAsyncLifetime
 
     private bool ForbidsPeerTunnel { get; set; }
 
+    private bool ForbidsClientTunnel { get; set; }
+
     private EtcdTopology Topology => Make.Topology(members: [Survivor, Lost]);
 
     private EtcdConnectionException? TunnelFailure { get; set; } =
@@ -119,7 +121,8 @@ public sealed class OutageWaitsTests : IAsyncLifetime
     public async Task A_member_that_accepts_the_connection_gets_the_whole_timeout_each_time()
     {
         TunnelFailure = EtcdConnectionException.TimedOut("TLS handshake", new OperationCanceledException(), TlsFailure.TimedOut);
-        Assert.Equal(UnreachableState.Gone, await ObserveAsync());
+        _etcdPort.Open();
+        Assert.Equal(UnreachableState.Listening, await ObserveAsync());
 
         TunnelFailure = null;
 
@@ -136,6 +139,16 @@ public sealed class OutageWaitsTests : IAsyncLifetime
 
         PeerPort = _peerPort.Port;
         _peerPort.Open();
+
+        Assert.Equal(UnreachableState.Listening, await ObserveAsync());
+    }
+
+    [Fact]
+    public async Task An_open_client_port_is_noticed_although_the_host_opens_no_tunnel_and_the_peer_port_is_closed()
+    {
+        ForbidsClientTunnel = true;
+        TunnelFailure = new("forwarding is refused", ForwardingRefused(Lost.Address));
+        _etcdPort.Open();
 
         Assert.Equal(UnreachableState.Listening, await ObserveAsync());
     }
@@ -176,6 +189,9 @@ public sealed class OutageWaitsTests : IAsyncLifetime
     private static ResolvedSshTarget TargetOf(EtcdMember member)
         => new(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, HangGuard.Never);
 
+    private static EtcdSshException ForwardingRefused(string host)
+        => new(EtcdError.SshJumpForwardingRefused, host, Survivor, "administratively prohibited");
+
     private Task<UnreachableState> ObserveAsync(string clusterId = ClusterId)
         => new UnreachableProbe(Topology, _hosts, Etcd, [Survivor], HangGuard.Never).ObserveAsync(Lost, [clusterId], Token);
 
@@ -212,9 +228,8 @@ public sealed class OutageWaitsTests : IAsyncLifetime
                 Interlocked.Increment(ref test._peerTunnels);
             }
 
-            return test.ForbidsPeerTunnel && port == test.PeerPort
-                ? throw new EtcdSshException(EtcdError.SshJumpForwardingRefused, host, Survivor, "administratively prohibited")
-                : inner.ConnectAsync(host, port, cancellationToken);
+            bool isForbidden = port == test.PeerPort ? test.ForbidsPeerTunnel : test.ForbidsClientTunnel;
+            return isForbidden ? throw ForwardingRefused(host) : inner.ConnectAsync(host, port, cancellationToken);
         }
 
         public ValueTask DisposeAsync() => inner.DisposeAsync();

@@ -104,7 +104,7 @@ internal static class RestoreRule
         return state switch
         {
             UnreachableState.Answering => $"{member} answers as this cluster",
-            UnreachableState.Listening => $"the peer port {port} accepts connections from another member's host",
+            UnreachableState.Listening => $"the peer port {port} or the client port accepts connections from another member's host",
             _ => $"no other member's host could test the peer port {port}, through an SSH tunnel or with bash, python3 or nc",
         };
     }

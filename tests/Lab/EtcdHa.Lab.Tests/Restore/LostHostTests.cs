@@ -15,6 +15,9 @@ public sealed class LostHostTests(OwnClusters clusters)
     private const string BlockClientPort = "nft 'add table ip lab_test; add chain ip lab_test out { type filter hook output priority 0; }; "
         + "add rule ip lab_test out oifname != lo tcp dport 2379 drop'";
 
+    private const string BlockPeerPort = "nft 'add table ip lab_test; add chain ip lab_test out { type filter hook output priority 0; }; "
+        + "add rule ip lab_test out oifname != lo tcp dport 2380 drop'";
+
     [LabTheory]
     [InlineData(true)]
     [InlineData(false)]
@@ -51,6 +54,7 @@ public sealed class LostHostTests(OwnClusters clusters)
     [InlineData("true", "true")]
     [InlineData(ForbidTunnels, AllowTunnels)]
     [InlineData(BlockClientPort, "nft delete table ip lab_test")]
+    [InlineData($"{ForbidTunnels}; {BlockPeerPort}", $"nft delete table ip lab_test; {AllowTunnels}")]
     public void Members_that_only_the_workstation_cannot_reach_stop_the_restore(string restriction, string undo)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);
