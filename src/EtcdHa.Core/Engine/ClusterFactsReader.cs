@@ -200,7 +200,7 @@ internal sealed class ClusterFactsReader(
             }
             else if (parts.HasFlag(FactParts.Peers))
             {
-                waits.BeginForStatus(inspected, Limits.Peer, cancellationToken);
+                waits.BeginForStatus(inspected, Limits, cancellationToken);
             }
         }
     }

@@ -20,9 +20,8 @@ internal sealed class OutageWaits(EtcdTopology topology, IReadOnlyList<EtcdMembe
 
     /// <summary>Does nothing unless the silent hosts cost the quorum. A status already waits for the leader itself.</summary>
     /// <param name="inspected">A member whose host has just been inspected.</param>
-    /// <param name="timeout">The time for one connection.</param>
-    public void BeginForStatus(EtcdMember inspected, TimeSpan timeout, CancellationToken cancellationToken)
-        => _waits.Add(WaitForStatusAsync(inspected, timeout, cancellationToken));
+    public void BeginForStatus(EtcdMember inspected, FactLimits limits, CancellationToken cancellationToken)
+        => _waits.Add(WaitForStatusAsync(inspected, limits, cancellationToken));
 
     /// <summary>Never throws, because the later checks meet the same errors and report them.</summary>
     public async Task EndAsync() => await Task.WhenAll(_waits).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -37,12 +36,15 @@ internal sealed class OutageWaits(EtcdTopology topology, IReadOnlyList<EtcdMembe
         }
     }
 
-    private async Task WaitForStatusAsync(EtcdMember inspected, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task WaitForStatusAsync(EtcdMember inspected, FactLimits limits, CancellationToken cancellationToken)
     {
         EtcdMember[] silent = [.. members.Where(hosts.IsSilent)];
         if (!QuorumRule.IsMajority(members.Count - silent.Length, members.Count))
         {
-            await ProbeAsync(inspected, silent, timeout, cancellationToken);
+            // A host without tunnels tests a port for a fixed time, which a short status does not have.
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            limit.CancelAfter(limits.SilentHost);
+            await ProbeAsync(inspected, silent, limits.Peer, limit.Token);
         }
     }
 
