@@ -546,7 +546,10 @@ internal static class MemberFindings
     private static Proposal? RemoveWithoutLocks(ClusterFacts facts, EtcdMember member)
     {
         bool lacksOnlyLogin = facts.Unreachable.Any(facts.IsHealthy);
-        if (facts.CanChange(member) || lacksOnlyLogin || facts.View.Find(member)?.Id is not { } id)
+
+        // A quorum with too few healthy voters shows that another voter is alive, but not which one.
+        bool hasUnseenVoter = facts.HasQuorum && facts.Quorum.Healthy < facts.Quorum.Quorum;
+        if (facts.CanChange(member) || lacksOnlyLogin || hasUnseenVoter || facts.View.Find(member)?.Id is not { } id)
         {
             return null;
         }
