@@ -42,7 +42,7 @@ internal sealed record PeerHints(IReadOnlyList<string> Connected, IReadOnlyList<
 
     private static string[] Usable(IEnumerable<string?> hosts) =>
     [
-        .. hosts.OfType<string>().Where(host => Uri.CheckHostName(host) != UriHostNameType.Unknown && !MemberUrl.IsLocalHost(host))
+        .. hosts.OfType<string>().Where(host => MemberUrl.IsValidHost(host) && !MemberUrl.IsLocalHost(host))
             .Distinct().Take(MaxHints),
     ];
 

@@ -12,6 +12,8 @@ internal sealed record EtcdClusterMember(
 {
     public IEnumerable<MemberUrl> ParsedPeerUrls => PeerUrls.Select(MemberUrl.Parse).OfType<MemberUrl>();
 
+    public IEnumerable<MemberUrl> ParsedClientUrls => ClientUrls.Select(MemberUrl.Parse).OfType<MemberUrl>();
+
     /// <summary>False after a restore without the cluster flags, and for the first node of an old kubeadm.</summary>
     public bool HasRoutableUrl => ParsedPeerUrls.Any(url => url.IsRoutable);
 
@@ -24,7 +26,7 @@ internal sealed record EtcdClusterMember(
     public string? Host => Url?.Host;
 
     /// <summary>The usual peer URL of the host in the client URLs. Unlike the peer URLs, they are updated at each start.</summary>
-    public MemberUrl? UrlAtClientHost => ClientUrls.Select(MemberUrl.Parse).FirstOrDefault(url => url is { IsRoutable: true }) is { } client
+    public MemberUrl? UrlAtClientHost => ParsedClientUrls.FirstOrDefault(url => url.IsRoutable) is { } client
         ? new("https", client.Host, ParsedPeerUrls.FirstOrDefault()?.Port ?? 2380)
         : null;
 

@@ -63,8 +63,8 @@ internal sealed class HealthProbe(IEtcdHealthClient client, EtcdRoute route)
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdTopology topology, EtcdClusterMember listed, EtcdAccess access, CancellationToken cancellationToken)
     {
-        EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "the member advertises no https client URL");
-        foreach (Uri url in listed.ClientUrls.Select(u => new Uri(u)).Where(u => u.Scheme == Uri.UriSchemeHttps))
+        EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "the member advertises no valid https client URL");
+        foreach (Uri url in listed.ParsedClientUrls.Where(u => u.Scheme == Uri.UriSchemeHttps).Select(u => new Uri($"{u}")))
         {
             // Query through all hosts in parallel, so that an unresponsive host causes no delay.
             IEnumerable<EtcdMember> hosts = topology.Members.Take(route.Connector is null ? 1 : topology.Members.Count);

@@ -43,7 +43,7 @@ internal sealed record LostHost(string Address, int ClientPort, string ClusterId
     }
 
     private static LostHost? Parse(string[] row)
-        => Uri.CheckHostName(row[0]) != UriHostNameType.Unknown && !MemberUrl.IsLocalHost(row[0]) && EtcdIds.IsHex(row[2])
+        => MemberUrl.IsValidHost(row[0]) && !MemberUrl.IsLocalHost(row[0]) && EtcdIds.IsHex(row[2])
             && ushort.TryParse(row[1], CultureInfo.InvariantCulture, out ushort port)
             ? new(row[0], port, row[2])
             : null;

@@ -71,5 +71,5 @@ internal static class ExternalEndpoints
     }
 
     private static Uri? UrlOf(string endpoint)
-        => Uri.TryCreate(endpoint, UriKind.Absolute, out Uri? url) && url.Host.Length > 0 ? url : null;
+        => Uri.TryCreate(endpoint, UriKind.Absolute, out Uri? url) && MemberUrl.IsValidHost(url.Host.Trim('[', ']')) ? url : null;
 }

@@ -21,12 +21,24 @@ internal sealed partial record MemberUrl(string Scheme, string Host, int Port)
     /// <summary>Checks whether a name or an address means a different machine on each host.</summary>
     public static bool IsLocalHost(string host) => host is "0.0.0.0" or "::" or "127.0.0.1" or "::1" or "localhost";
 
-    /// <summary>Parses a single URL with a host and a port. Returns null for any other text.</summary>
+    /// <summary>Checks for an IP address without brackets, or an ASCII name that <see cref="Uri"/> accepts.</summary>
+    public static bool IsValidHost(string host)
+        => IpLiteral.TryParse(host, out _) || (NameForm().IsMatch(host) && Uri.TryCreate($"https://{host}", UriKind.Absolute, out _));
+
+    /// <summary>
+    /// Parses a single URL with a valid host and a port up to 65535. Returns null for any other text. etcd checks neither in an advertised
+    /// URL, so a URL from a host or a member list must pass here before it is dialed.
+    /// </summary>
     public static MemberUrl? Parse(string text)
     {
         GroupCollection parts = Form().Match(text).Groups;
         string host = IpLiteral.Canonical(parts["host"].Value.Trim('[', ']'));
-        return parts[0].Success ? new(parts["scheme"].Value, host, int.Parse(parts["port"].ValueSpan, provider: null)) : null;
+        if (!IsValidHost(host) || !ushort.TryParse(parts["port"].ValueSpan, provider: null, out ushort port))
+        {
+            return null;
+        }
+
+        return new(parts["scheme"].Value, host, port);
     }
 
     /// <summary>Returns a URL with its host in canonical form. Any other text is returned unchanged.</summary>
@@ -37,4 +49,7 @@ internal sealed partial record MemberUrl(string Scheme, string Host, int Port)
     [GeneratedRegex(
         @"\A(?<scheme>https?)://(?<host>\[[0-9A-Fa-f:.]+\]|[^\[\]:/,]+):(?<port>[0-9]{1,5})/?\z", RegexOptions.CultureInvariant)]
     private static partial Regex Form();
+
+    [GeneratedRegex(@"\A[A-Za-z0-9_.-]+\z", RegexOptions.CultureInvariant)]
+    private static partial Regex NameForm();
 }

@@ -280,6 +280,7 @@ internal sealed class ApiServerHost(
         int port = int.TryParse(manifest?["secure-port"], CultureInfo.InvariantCulture, out int given) ? given : 6443;
 
         // With invalid flags, only an API server from before the edit can be running.
-        return Uri.TryCreate("https://" + EtcdUrls.HostAndPort(address, port), UriKind.Absolute, out Uri? url) ? url : UrlOf(null);
+        MemberUrl? url = MemberUrl.Parse("https://" + EtcdUrls.HostAndPort(address, port));
+        return url is null ? UrlOf(null) : new($"{url}");
     }
 }

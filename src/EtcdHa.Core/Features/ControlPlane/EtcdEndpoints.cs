@@ -131,7 +131,7 @@ internal sealed class EtcdEndpoints(ClusterContext context, HostSession session,
     public async Task<ApiServerEndpoint> ProbeAsync(
         EtcdTopology topology, ApiServerEndpoint endpoint, IReadOnlyCollection<string?> clusterIds, CancellationToken cancellationToken)
     {
-        if (MemberUrl.Parse(endpoint.Url) is not { Scheme: "https" } url || Uri.CheckHostName(url.Host) == UriHostNameType.Unknown)
+        if (MemberUrl.Parse(endpoint.Url) is not { Scheme: "https" } url)
         {
             return endpoint with { Error = "it is not an https URL with a port" };
         }

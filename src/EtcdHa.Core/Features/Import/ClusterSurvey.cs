@@ -79,8 +79,8 @@ internal sealed class ClusterSurvey(
         HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
         EtcdClientCredentials? credentials = await HostCredentials.ReadAsync(session, host.CertificateFiles, cancellationToken);
         var probe = new PeerProbe(context, etcd, host.Via, credentials);
-        PeerAnswer?[] answers =
-            await Task.WhenAll(addresses.Select(peer => probe.AskAsync(peer, host.ClientUrls[0].Port, cancellationToken)));
+        int port = host.ClientUrls.Select(url => url.Port).FirstOrDefault(Given.ClientPort);
+        PeerAnswer?[] answers = await Task.WhenAll(addresses.Select(peer => probe.AskAsync(peer, port, cancellationToken)));
         return [.. answers.OfType<PeerAnswer>()];
     }
 
@@ -148,6 +148,11 @@ internal sealed class ClusterSurvey(
         SurveyedHost host, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> query, CancellationToken cancellationToken)
     {
         IReadOnlyList<MemberUrl> urls = host.ClientUrls;
+        if (urls.Count == 0)
+        {
+            throw new EtcdClusterException(EtcdError.EtcdMemberListFailed, host.HostName, "etcd's settings have no valid https client URL");
+        }
+
         HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
         EtcdClientCredentials? credentials = await HostCredentials.ReadAsync(session, host.CertificateFiles, cancellationToken);
         if (credentials is null)
@@ -173,6 +178,6 @@ internal sealed class ClusterSurvey(
         }
 
         string reasons = string.Join("; ", errors.Select(e => e.Message.TrimEnd('.')).Distinct());
-        throw new EtcdClusterException(errors.FirstOrDefault(), EtcdError.EtcdMemberListFailed, host.HostName, reasons);
+        throw new EtcdClusterException(errors[0], EtcdError.EtcdMemberListFailed, host.HostName, reasons);
     }
 }

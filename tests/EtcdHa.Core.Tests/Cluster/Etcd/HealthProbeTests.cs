@@ -44,6 +44,23 @@ public sealed class HealthProbeTests : IDisposable
         Assert.True((await AskAsync("1")).Healthy);
     }
 
+    // etcd accepts any number as the port of an advertised URL, and a hostile member can list any text.
+    [Theory]
+    [InlineData("https://10.0.0.9:99999")]
+    [InlineData("https://a@10.0.0.9:2379")]
+    [InlineData("no URL")]
+    public async Task An_invalid_URL_of_a_listed_member_is_skipped(string url)
+    {
+        var client = new Client { MemberId = "9" };
+        var listed = new EtcdClusterMember("9", "infra9", [], [url, "https://10.0.0.9:2379"], IsLearner: false);
+
+        EtcdEndpointHealth row = await Probe(client, null)
+            .CheckAsync(Cluster, listed, new(null!, TimeSpan.FromSeconds(30)), TestContext.Current.CancellationToken);
+
+        Assert.True(row.Healthy);
+        Assert.Equal((new Uri("https://10.0.0.9:2379"), false), Assert.Single(client.Queried));
+    }
+
     [Fact]
     public async Task Through_SSH_one_connection_per_host_is_reused_for_every_check()
     {

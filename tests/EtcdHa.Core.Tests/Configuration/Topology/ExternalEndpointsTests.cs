@@ -22,6 +22,7 @@ public sealed class ExternalEndpointsTests
     [InlineData("https://10.0.0.6:2380", EtcdExternalState.WrongPort, "infra0")]
     [InlineData("https://10.0.0.6", EtcdExternalState.WrongPort, "infra0")]
     [InlineData("https://10.0.0.9:2379", EtcdExternalState.NotMember, null)]
+    [InlineData("https://a\u200db:2379", EtcdExternalState.NotMember, null)]
     [InlineData("10.0.0.6:2379", EtcdExternalState.NotMember, null)]
     public void Each_endpoint_is_matched_to_a_member_or_reported_with_the_reason(string endpoint, EtcdExternalState state, string? member)
     {

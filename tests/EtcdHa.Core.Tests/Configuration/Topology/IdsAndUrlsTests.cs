@@ -36,6 +36,34 @@ public sealed class IdsAndUrlsTests
         Assert.Equal(EtcdIds.ClusterId(guide), EtcdIds.ClusterId(guide with { Members = [.. guide.Members.Reverse()] }));
     }
 
+    [Theory]
+    [InlineData("https://10.0.0.6:65535")]
+    [InlineData("https://[fd00::6]:2379")]
+    [InlineData("https://Etcd_0.example.:2379")]
+    [InlineData("https://_etcd.example:2379")]
+    [InlineData("http://127.0.0.1:0")]
+    public void A_URL_with_an_address_or_a_name_and_a_port_is_parsed(string url) => Assert.Equal(url, $"{MemberUrl.Parse(url)}");
+
+    [Theory]
+    [InlineData("https://10.0.0.6:65536")]
+    [InlineData("https://10.0.0.6")]
+    [InlineData("https://a..b:2379")]
+    [InlineData("https://a b:2379")]
+    [InlineData("https://a@10.0.0.6:2379")]
+    [InlineData("https://10.0.0.6#a:2379")]
+    [InlineData("https://$(POD_IP):2379")]
+    [InlineData("https://a\u200db:2379")]
+    [InlineData("https://[:::]:2379")]
+    public void A_URL_that_cannot_be_dialed_is_not_parsed(string url) => Assert.Null(MemberUrl.Parse(url));
+
+    [Fact]
+    public void The_longest_DNS_name_of_a_member_can_be_dialed()
+    {
+        string name = new('a', DnsNames.MaxLength);
+
+        Assert.Equal(name, new Uri($"{MemberUrl.Parse($"https://{name}:2379")}").IdnHost);
+    }
+
     [Fact]
     public void A_member_port_overrides_the_topology_port_in_URLs()
     {

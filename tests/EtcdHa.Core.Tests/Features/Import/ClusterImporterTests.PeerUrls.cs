@@ -24,7 +24,7 @@ public sealed partial class ClusterImporterTests
         "https://$:2380", "https://$:2390", "http://$:2380", "http://localhost:2380", "https://127.0.0.1:2380", "https://127.0.1.1:2380",
         "https://[::1]:2380", "https://0.0.0.0:2380", "https://10.0.0.6:2380", "https://10.0.0.7:2380", "https://10.0.0.99:2380",
         "https://[fd00::6]:2380", "https://infra0.example:2380", "https://unknown.example:2380", "https://$:99999", "https://$",
-        "unix://etcd:0", "");
+        "https://$:0", "https://a..b:2380", "https://_a.example:2380", "unix://etcd:0", "");
 
     private static readonly Gen<string> OddUrls = Gen.Choose(0, 2).SelectMany(OddUrl.ListOf).Select(urls => string.Join(',', urls));
 
@@ -101,12 +101,26 @@ public sealed partial class ClusterImporterTests
         Assert.Equal(("infra0=https://10.0.0.6:2380", true), (found.InitialCluster(), found.MemberListGuessed));
     }
 
+    [Theory]
+    [InlineData("https://127.0.0.1:2379", "https://$:99999")]
+    [InlineData("https://127.0.0.1:2379", "https://a..b:2379")]
+    [InlineData("https://$:99999", "https://$:99999")]
+    [InlineData("https://$", "https://$")]
+    public async Task Invalid_client_URLs_give_a_topology_or_a_typed_error(string listened, string advertised)
+    {
+        await using TestCluster cluster = await WithDataAsync(2);
+        (int, string, string)[] edits = [(1, EtcdUrls.ListenClientFlag, listened), (1, EtcdUrls.AdvertiseClientFlag, advertised)];
+
+        string[] crashes = await FindCrashesAsync(cluster, ListedWithIds(cluster), edits);
+
+        Assert.True(crashes.Length == 0, string.Join("\n\n", crashes));
+    }
+
     [Fact]
     public async Task An_import_and_a_refresh_of_any_member_list_and_any_flags_give_a_topology_or_a_typed_error()
     {
         await using TestCluster cluster = await WithDataAsync(2);
         IReadOnlyList<EtcdMember> members = cluster.Topology.Members;
-        string[] manifests = [.. members.Select(m => cluster[m.Name].Read(MemberItems.ManifestPath))];
         Gen<EtcdClusterMember> anyEntry = Gen.Choose(0, 1).SelectMany(EntryOf);
         var cases =
             from first in EntryOf(0)
@@ -119,29 +133,10 @@ public sealed partial class ClusterImporterTests
 
         foreach (var (list, edits) in cases.Sample(GeneratedCases))
         {
-            for (int i = 0; i < members.Count; i++)
-            {
-                string manifest = edits.Where(edit => edit.Host == i).Aggregate(manifests[i], (text, edit) => Regex.Replace(
-                    text, $"- --{edit.Flag}=.*", _ => $"- \"--{edit.Flag}={string.Join(',', UrlsOf(members[i], edit.Value))}\""));
-                cluster[members[i].Name].Write(MemberItems.ManifestPath, manifest);
-                cluster.StartEtcd(members[i].Name, Flags(cluster, members[i].Name));
-            }
-
-            cluster.Failures.Clear();
-            Exception?[] errors =
-            [
-                await Record.ExceptionAsync(() => ImportAsync(cluster, list: new(list))),
-                await Record.ExceptionAsync(() => RefreshAsync(cluster, new(list))),
-                .. cluster.Failures.Values,
-            ];
-            string entries = string.Join("; ", list.Select(e => $"{e.Id} '{e.Name}' {Text(e.PeerUrls)} {Text(e.ClientUrls)}"));
-            crashes.AddRange(errors.Where(error => error is not (null or EtcdHaException))
-                .Select(error => $"List: {entries}\nFlags: {string.Join("; ", edits)}\n{error}"));
+            crashes.AddRange(await FindCrashesAsync(cluster, list, [.. edits]));
         }
 
         Assert.True(crashes.Count == 0, string.Join("\n\n", crashes));
-
-        static string Text(IEnumerable<string> urls) => $"[{string.Join(',', urls)}]";
 
         Gen<EtcdClusterMember> EntryOf(int index)
         {
@@ -155,9 +150,42 @@ public sealed partial class ClusterImporterTests
         }
     }
 
+    // Returns the untyped errors of an import and a refresh. The manifests are edited only for these two.
+    private static async Task<string[]> FindCrashesAsync(
+        TestCluster cluster, EtcdClusterMember[] list, IReadOnlyList<(int Host, string Flag, string Value)> edits)
+    {
+        IReadOnlyList<EtcdMember> members = cluster.Topology.Members;
+        string[] manifests = [.. members.Select(m => cluster[m.Name].Read(MemberItems.ManifestPath))];
+        for (int i = 0; i < members.Count; i++)
+        {
+            string manifest = edits.Where(edit => edit.Host == i).Aggregate(manifests[i], (text, edit) => Regex.Replace(
+                text, $"- --{edit.Flag}=.*", _ => $"- \"--{edit.Flag}={string.Join(',', UrlsOf(members[i], edit.Value))}\""));
+            cluster[members[i].Name].Write(MemberItems.ManifestPath, manifest);
+            cluster.StartEtcd(members[i].Name, Flags(cluster, members[i].Name));
+        }
+
+        cluster.Failures.Clear();
+        Exception?[] errors =
+        [
+            await Record.ExceptionAsync(() => ImportAsync(cluster, list: new(list))),
+            await Record.ExceptionAsync(() => RefreshAsync(cluster, new(list))),
+            .. cluster.Failures.Values,
+        ];
+        for (int i = 0; i < members.Count; i++)
+        {
+            cluster[members[i].Name].Write(MemberItems.ManifestPath, manifests[i]);
+        }
+
+        string entries = string.Join("; ", list.Select(e => $"{e.Id} '{e.Name}' {Text(e.PeerUrls)} {Text(e.ClientUrls)}"));
+        IEnumerable<Exception?> crashes = errors.Where(error => error is not (null or EtcdHaException));
+        return [.. crashes.Select(error => $"List: {entries}\nFlags: {string.Join("; ", edits)}\n{error}")];
+
+        static string Text(IEnumerable<string> urls) => $"[{string.Join(',', urls)}]";
+    }
+
     private static Gen<(int Host, string Flag, string Value)> FlagEdit()
     {
-        Gen<string> urlFlag = Gen.Elements("initial-advertise-peer-urls", EtcdUrls.ListenPeerFlag, EtcdUrls.AdvertiseClientFlag);
+        Gen<string> urlFlag = Gen.Elements(["initial-advertise-peer-urls", .. EtcdUrls.Flags]);
         Gen<string> entry = OddName.SelectMany(name => OddUrl.Select(url => $"{name}={url}"));
         return Gen.Choose(0, 1).SelectMany(host => Gen.OneOf(
             urlFlag.SelectMany(flag => OddUrls.Select(urls => (host, flag, urls))),
