@@ -67,6 +67,11 @@ internal static class ListenerRules
             return $"Member {member} must advertise an https URL with its client port, {port}.";
         }
 
+        if (!main.IsAddress && !DnsNames.IsSubdomain(main.Host))
+        {
+            return $"Member {member} must advertise an IP address or a lowercase RFC 1123 name, which kubeadm accepts in a certificate.";
+        }
+
         // The topology may be one member's view, in which that member's arguments appear as the cluster's.
         bool isDuplicate = topology.Members.Where(other => other.Name != member.Name && (HasOwn(other) || !HasOwn(member)))
             .Any(other => other.ClientUrl(topology) == main.ToString());

@@ -21,9 +21,12 @@ internal sealed partial record MemberUrl(string Scheme, string Host, int Port)
     /// <summary>Checks whether a name or an address means a different machine on each host.</summary>
     public static bool IsLocalHost(string host) => host is "0.0.0.0" or "::" or "127.0.0.1" or "::1" or "localhost";
 
-    /// <summary>Checks for an IP address without brackets, or an ASCII name that <see cref="Uri"/> accepts.</summary>
+    /// <summary>Checks for an IP address without brackets, or an ASCII name that DNS and <see cref="Uri"/> accept.</summary>
     public static bool IsValidHost(string host)
-        => IpLiteral.TryParse(host, out _) || (NameForm().IsMatch(host) && Uri.TryCreate($"https://{host}", UriKind.Absolute, out _));
+    {
+        bool hasNameForm = host.Length <= DnsNames.MaxLength && NameForm().IsMatch(host);
+        return IpLiteral.TryParse(host, out _) || (hasNameForm && Uri.TryCreate($"https://{host}", UriKind.Absolute, out _));
+    }
 
     /// <summary>
     /// Parses a single URL with a valid host and a port up to 65535. Returns null for any other text. etcd checks neither in an advertised

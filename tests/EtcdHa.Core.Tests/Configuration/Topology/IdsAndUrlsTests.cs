@@ -57,11 +57,13 @@ public sealed class IdsAndUrlsTests
     public void A_URL_that_cannot_be_dialed_is_not_parsed(string url) => Assert.Null(MemberUrl.Parse(url));
 
     [Fact]
-    public void The_longest_DNS_name_of_a_member_can_be_dialed()
+    public void The_longest_DNS_name_of_a_member_can_be_dialed_and_a_longer_one_is_not_parsed()
     {
         string name = new('a', DnsNames.MaxLength);
+        string longer = string.Join('.', Enumerable.Repeat(name[..50], 5));
 
         Assert.Equal(name, new Uri($"{MemberUrl.Parse($"https://{name}:2379")}").IdnHost);
+        Assert.Null(MemberUrl.Parse($"https://{longer}:2379"));
     }
 
     [Fact]

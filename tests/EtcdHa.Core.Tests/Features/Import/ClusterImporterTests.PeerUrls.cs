@@ -102,6 +102,23 @@ public sealed partial class ClusterImporterTests
     }
 
     [Theory]
+    [InlineData("https://10.0.0.7:99999")]
+    [InlineData("https://a_b:2379")]
+    public async Task A_client_URL_that_a_topology_cannot_have_costs_only_the_settings_of_its_member(string url)
+    {
+        await using TestCluster cluster = await WithDataAsync(2);
+        string manifest = cluster["infra1"].Read(MemberItems.ManifestPath);
+        cluster["infra1"].Write(MemberItems.ManifestPath, Regex.Replace(manifest, "(?<=--advertise-client-urls=).*", url));
+        cluster.StartEtcd("infra1", Flags(cluster, "infra1"));
+
+        EtcdTopology imported = (await ImportAsync(cluster, list: new(ListedWithIds(cluster))))!.Topology;
+        EtcdTopology refreshed = (await RefreshAsync(cluster, new(ListedWithIds(cluster))))!.Topology;
+
+        Assert.Equal([false, true], imported.Members.Select(member => member.UnknownSettings is not null));
+        Assert.All([imported, refreshed], found => Assert.Equal(cluster.Topology.ClientUrls(), found.ClientUrls()));
+    }
+
+    [Theory]
     [InlineData("https://127.0.0.1:2379", "https://$:99999")]
     [InlineData("https://127.0.0.1:2379", "https://a..b:2379")]
     [InlineData("https://$:99999", "https://$:99999")]
