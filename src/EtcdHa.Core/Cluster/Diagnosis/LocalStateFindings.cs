@@ -38,8 +38,8 @@ internal static class LocalStateFindings
         }
 
         IEnumerable<string> peers = OldPeers.InConfigurations(facts)
-            .Where(peer => !peer.MayBeSilent && !peer.Url.IsLocal)
-            .Select(peer => peer.Url.Host);
+            .Where(peer => !peer.MayBeSilent && !MemberUrl.IsLocalHost(peer.Address))
+            .Select(peer => peer.Address);
         string[] silent = [.. peers.Distinct().Where(address => !facts.Topology.HasMemberAt(address))];
         if (silent.Length > 0)
         {

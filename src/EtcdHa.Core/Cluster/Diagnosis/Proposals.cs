@@ -432,7 +432,7 @@ internal sealed class Proposals(ClusterFacts facts)
             ConfirmsMemberList = facts.ListVerdict.Is(MemberListDoubt.MayBeIncomplete),
             MayKeepRevision = source.MayKeepRevision || needsOldRevisionSwitch,
         };
-        string[] gone = [.. OldPeers.Of(facts, request).Where(peer => !peer.MayBeSilent).Select(peer => peer.Url.Host)];
+        string[] gone = [.. OldPeers.Of(facts, request).Where(peer => !peer.MayBeSilent).Select(peer => peer.Address)];
         request = request with { LostMembers = [.. lost.Select(member => member.Name), .. gone] };
         Proposal restore = new(description, "Restore-EtcdCluster", request)
         {

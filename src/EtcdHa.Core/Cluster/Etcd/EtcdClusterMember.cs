@@ -41,6 +41,9 @@ internal sealed record EtcdClusterMember(
     /// <summary>Returns an entry without an ID.</summary>
     public static EtcdClusterMember At(string name, string peerUrl) => new("", name, [peerUrl], [], IsLearner: false);
 
+    public static EtcdClusterMember Of(EtcdSnapshotMember stored)
+        => new(stored.Id, stored.Name, stored.PeerUrls, stored.ClientUrls, stored.IsLearner);
+
     /// <summary>Parses the value of --initial-cluster.</summary>
     public static IReadOnlyList<EtcdClusterMember> ListOf(string initialCluster)
         => [.. initialCluster.Split(',').Select(e => e.Split('=', 2)).Where(e => e.Length == 2).Select(e => At(e[0], e[1]))];

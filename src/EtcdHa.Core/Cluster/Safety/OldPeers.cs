@@ -1,12 +1,20 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>An address at which the cluster has had a member, and that a restore leaves alone.</summary>
+/// <param name="Address">What messages and <c>-LostMember</c> call the peer: its host, or its listed URL if that is not valid.</param>
+/// <param name="Url">Null if the peer has no valid URL. It cannot be asked then, so it counts as silent.</param>
 /// <param name="Source">What names the peer, such as "the snapshot".</param>
-internal sealed record OldPeer(MemberUrl Url, string Source)
+internal sealed record OldPeer(string Address, MemberUrl? Url, string Source)
 {
+    public OldPeer(MemberUrl url, string source)
+        : this(url.Host, url, source)
+    {
+    }
+
     /// <summary>The peer's entry in an earlier topology, with its SSH settings; null if only etcd's data or flags name it.</summary>
     public EtcdMember? Member { get; init; }
 
@@ -39,8 +47,8 @@ internal static class OldPeers
         return
         [
             .. from peer in named
-               where !peer.Url.IsLocal && !facts.Topology.HasMemberAt(peer.Url.Host)
-               group peer by peer.Member?.Address ?? AddressOf(peer.Url.Host) into same
+               where !MemberUrl.IsLocalHost(peer.Address) && !facts.Topology.HasMemberAt(peer.Address)
+               group peer by peer.Member?.Address ?? AddressOf(peer.Address) into same
                select same.OrderBy(peer => (peer.Member is null, peer.MayBeSilent)).First() with
                {
                    Ids = [.. same.SelectMany(peer => peer.Ids)],
@@ -97,7 +105,8 @@ internal static class OldPeers
         bool isOfThisCluster = owner == Ownership.Ours || sharesHost;
         bool isOutdated = facts.IsRestoredSince(snapshot.Identity.ClusterIds[0])
             || facts.History.RelationOf(facts.RevisionOf(snapshot)) == Relation.Elsewhere;
-        return Of(facts, snapshot.Content.Members, "the snapshot", mayBeSilent: !isOfThisCluster || isOutdated);
+        IEnumerable<EtcdClusterMember> members = snapshot.Content.Members.Select(EtcdClusterMember.Of);
+        return Of(facts, members, "the snapshot", mayBeSilent: !isOfThisCluster || isOutdated);
     }
 
     private static IEnumerable<OldPeer> OnHosts(ClusterFacts facts) =>
@@ -108,22 +117,30 @@ internal static class OldPeers
     ];
 
     // A restore reads every database. The status reads only those of unhealthy members, and gets the list of the others from etcd.
-    private static IEnumerable<EtcdSnapshotMember> MemberListOf(ClusterFacts facts, HostFacts host)
+    private static IEnumerable<EtcdClusterMember> MemberListOf(ClusterFacts facts, HostFacts host)
     {
         if (host.StoredMembers is { } stored)
         {
-            return stored.Current;
+            return stored.Current.Select(EtcdClusterMember.Of);
         }
 
         ClusterSide? side = facts.View.Sides.FirstOrDefault(one => one.Members.Contains(host.Member));
-        return side?.List?.Select(entry => new EtcdSnapshotMember(entry.Id, entry.Name) { PeerUrls = entry.PeerUrls }) ?? [];
+        return side?.List ?? [];
     }
 
-    private static IEnumerable<OldPeer> Of(ClusterFacts facts, IEnumerable<EtcdSnapshotMember> members, string source, bool mayBeSilent) =>
+    private static IEnumerable<OldPeer> Of(ClusterFacts facts, IEnumerable<EtcdClusterMember> members, string source, bool mayBeSilent) =>
         from member in members
-        from url in member.PeerUrls.Take(1).Select(MemberUrl.Parse)
-        where url is not null
-        select new OldPeer(url, source) { Ids = [member.Id], MayBeSilent = mayBeSilent || HasLeft(facts, member.Id) };
+        where member.PeerUrls.Count > 0
+        let url = member.ParsedPeerUrls.OrderBy(one => one.IsLocal).FirstOrDefault() ?? member.UrlAtClientHost
+        select new OldPeer(url?.Host ?? AsOneWord(member.PeerUrls[0]), url, source)
+        {
+            Ids = [member.Id],
+            MayBeSilent = mayBeSilent || HasLeft(facts, member.Id),
+        };
+
+    // A hostile member can list any text as a URL, and the advice repeats it.
+    private static string AsOneWord(string url)
+        => string.Concat(url.Select(c => char.IsAsciiLetterOrDigit(c) || ".:/@_-[]".Contains(c, StringComparison.Ordinal) ? c : '?'));
 
     // A member keeps its ID when it gets a new address. A member list without it shows nothing, because the cluster may have started
     // again without data.

@@ -153,8 +153,7 @@ internal sealed class MemberSearch(
             return null;
         }
 
-        EtcdClusterMember[] entries =
-            [.. stored.Current.Select(m => new EtcdClusterMember(m.Id, m.Name, m.PeerUrls, m.ClientUrls, m.IsLearner))];
+        EtcdClusterMember[] entries = [.. stored.Current.Select(EtcdClusterMember.Of)];
         return new(entries, $"the database on {host.HostName}", host.ClusterId);
     }
 

@@ -514,7 +514,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             let member = context.Guard?.Facts.Staged.Topology?.Members.FirstOrDefault(m => m.Name == name)
                 ?? old.Members.FirstOrDefault(m => m.Name == name) ?? new(name, name)
             let replaced = state.Timeline?.Parent?.ClusterId
-            where replaced is not null
+            where replaced is not null && MemberUrl.IsValidHost(member.Address)
             select new LostHost(member.Address, member.EffectiveClientPort(old), replaced);
 
         // The operator may have named both a member and its address.

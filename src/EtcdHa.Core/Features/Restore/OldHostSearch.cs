@@ -46,7 +46,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
 
         ClusterFacts facts = KnownFacts();
         IReadOnlyList<OldPeer> named = OldPeers.Of(facts, request);
-        OldPeer[] peers = [.. named.Concat(await HintsAsync(facts, cancellationToken)).DistinctBy(peer => peer.Url.Host)];
+        OldPeer[] peers = [.. named.Concat(await HintsAsync(facts, cancellationToken)).DistinctBy(peer => peer.Address)];
         OldPeer[] lost = [.. context.Topology.Members.Where(member => !state.Hosts.ContainsKey(member.Name)).Select(AsLost)];
         if (peers.Length == 0 && lost.Length == 0)
         {
@@ -161,6 +161,12 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
             return await InspectLostAsync(peer, cancellationToken);
         }
 
+        bool isDeclared = isResumed || request.LostMembers.Contains(peer.Address);
+        if (peer.Url is null)
+        {
+            return new(peer, isDeclared ? OldHostState.Gone : Unknown(peer));
+        }
+
         using var asking = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<PlacedCertificate?> certificate = probe.CertificateAsync(peer.Url, asking.Token);
         Task<PeerAnswer?> question =
@@ -187,7 +193,6 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
             found = answer is null ? StateOf(presented, peer) : StateOf(answer, peer);
         }
 
-        bool isDeclared = isResumed || request.LostMembers.Contains(peer.Url.Host);
         return new(peer, found == OldHostState.Silent && isDeclared ? OldHostState.Gone : found)
         {
             Quorum = answer is { HasQuorum: true } ? answer.Members : null,

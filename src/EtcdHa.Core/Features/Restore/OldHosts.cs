@@ -30,7 +30,7 @@ internal sealed record OldHost(OldPeer Peer, OldHostState State)
     /// <summary>Set only for a lost member of the topology.</summary>
     public UnreachableState Lost { get; init; }
 
-    public string Address => Peer.Url.Host;
+    public string Address => Peer.Address;
 }
 
 /// <summary>The hosts that the cluster had before a restore, and that the restored cluster does not use.</summary>

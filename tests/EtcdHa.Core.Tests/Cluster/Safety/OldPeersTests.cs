@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Tests.Cluster.Diagnosis;
 
@@ -40,14 +41,16 @@ public sealed class OldPeersTests
 
         OldPeer peer = Assert.Single(OldPeers.Of(facts, new(facts.Topology.Members) { Survivor = "infra0" }));
 
-        Assert.Equal(("10.0.0.8", false), (peer.Url.Host, peer.MayBeSilent));
+        Assert.Equal(("10.0.0.8", false), (peer.Address, peer.MayBeSilent));
     }
 
-    [Fact]
-    public void The_advice_for_a_rollback_names_a_peer_that_only_the_member_list_of_a_healthy_member_has()
+    [Theory]
+    [InlineData($"https://{Peer}:2380")]
+    [InlineData($"https://{Peer}:99999")]
+    public void The_advice_for_a_rollback_names_a_peer_that_only_the_member_list_of_a_healthy_member_has(string peerUrl)
     {
         ClusterFacts facts = ModelFacts.Of(new([ModelHost.Healthy]), host => host with { StoredMembers = null });
-        EtcdClusterMember replaced = new("2", "infra1", [$"https://{Peer}:2380"], [], IsLearner: false);
+        EtcdClusterMember replaced = new("2", "infra1", [peerUrl], [$"https://{Peer}:2379"], IsLearner: false);
         EtcdEndpointHealth row = facts.Quorum.Members[0].Health! with { Member = facts.Topology.Members[0] };
         facts = facts.With(facts.View with { Sides = [new([row], [replaced])] });
 
@@ -70,6 +73,27 @@ public sealed class OldPeersTests
         Assert.Equal((Peer, hasList), PeerOf(facts));
     }
 
+    // etcd accepts such URLs, and a member with one can be healthy.
+    [Theory]
+    [InlineData("https://a..b:2380,https://10.0.0.7:2380", "", Peer)]
+    [InlineData("https://localhost:2380,https://10.0.0.7:2380", "", Peer)]
+    [InlineData("https://x@10.0.0.7:2380", "https://10.0.0.7:2379", Peer)]
+    [InlineData("https://10.0.0.7:99999", "https://10.0.0.7:99999", "https://10.0.0.7:99999")]
+    [InlineData("https://bücher.test:2380", "", "https://b?cher.test:2380")]
+    [InlineData("x. Run $(id)", "", "x.?Run???id?")]
+    public void A_peer_with_an_unusable_URL_must_answer_at_another_one_or_be_declared_lost(string peerUrls, string clientUrl, string named)
+    {
+        ClusterFacts facts = Facts(new(Role.Voter, Data.Empty, Pod.Exited));
+        SavedSnapshot saved = facts.Snapshots[0];
+        EtcdSnapshotMember other = new("2", "other") { PeerUrls = peerUrls.Split(','), ClientUrls = [clientUrl] };
+        facts = facts with { Snapshots = [new(saved.Content with { Members = [saved.Content.Members[0], other] }, saved.Backup)] };
+
+        EtcdAction restore = Assert.Single(ClusterStatus.Of(facts).NextSteps);
+
+        Assert.Equal((named, false), PeerOf(facts));
+        Assert.EndsWith($"-LostMember {CommandText.Argument(named)}", restore.Command, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_drill_a_loopback_url_and_the_snapshot_of_another_cluster_have_no_old_peers()
     {
@@ -89,7 +113,7 @@ public sealed class OldPeersTests
         => new(facts.Topology.Members) { SnapshotPath = facts.Snapshots[0].Content.Path };
 
     private static (string Host, bool MayBeSilent) PeerOf(ClusterFacts facts)
-        => OldPeers.Of(facts, Restore(facts)).Select(peer => (peer.Url.Host, peer.MayBeSilent)).Single();
+        => OldPeers.Of(facts, Restore(facts)).Select(peer => (peer.Address, peer.MayBeSilent)).Single();
 
     private static ClusterFacts Facts(ModelHost host, Func<HostFacts, HostFacts>? change = null)
     {

@@ -151,6 +151,25 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void A_peer_without_a_valid_URL_stops_a_restore_until_it_is_declared_lost()
+    {
+        const string Restore = "T | Restore-EtcdCluster -BackupPath ./backups -ClusterName infra0 -Rollback";
+        LabHost[] hosts = [.. LabEnvironment.Hosts()];
+        using var folder = OperatorFolder.Build(clusters.Reset(), $"infra0={hosts[0].Address}");
+        hosts[0].Ctl("ctl put kept yes");
+        hosts[0].Ctl($"ctl member add other --learner --peer-urls=https://{hosts[1].Address}:99999");
+        folder.Succeed("T | Backup-EtcdCluster ./backups");
+        MemberData.LoseHost(hosts[..1]);
+
+        var refusal = (EtcdHaException)folder.Run(Restore).Errors[0].Exception;
+        Assert.Equal(EtcdError.RestorePeerSilent, refusal.Id);
+        folder.Succeed($"{Restore} -LostMember 'https://{hosts[1].Address}:99999'");
+
+        Assert.Contains($"-LostMember 'https://{hosts[1].Address}:99999'", refusal.RecommendedAction, StringComparison.Ordinal);
+        Assert.Equal("yes", hosts[0].Kept());
+    }
+
+    [LabFact]
     public void The_backup_of_a_rehearsal_with_the_same_UID_is_only_a_note_in_production()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
