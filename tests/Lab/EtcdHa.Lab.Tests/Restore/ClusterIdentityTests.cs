@@ -151,6 +151,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
+    [Integration]
     public void A_peer_without_a_valid_URL_stops_a_restore_until_it_is_declared_lost()
     {
         const string Restore = "T | Restore-EtcdCluster -BackupPath ./backups -ClusterName infra0 -Rollback";
@@ -163,9 +164,10 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
 
         var refusal = (EtcdHaException)folder.Run(Restore).Errors[0].Exception;
         Assert.Equal(EtcdError.RestorePeerSilent, refusal.Id);
-        folder.Succeed($"{Restore} -LostMember 'https://{hosts[1].Address}:99999'");
+        string lost = $"-LostMember 'https://{hosts[1].Address}:99999'";
+        Assert.Contains(lost, refusal.RecommendedAction, StringComparison.Ordinal);
+        folder.Succeed($"{Restore} {lost}");
 
-        Assert.Contains($"-LostMember 'https://{hosts[1].Address}:99999'", refusal.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal("yes", hosts[0].Kept());
     }
 
