@@ -130,17 +130,38 @@ internal static class OldPeers
 
     private static IEnumerable<OldPeer> Of(ClusterFacts facts, IEnumerable<EtcdClusterMember> members, string source, bool mayBeSilent) =>
         from member in members
-        where member.PeerUrls.Count > 0
-        let url = member.ParsedPeerUrls.OrderBy(one => one.IsLocal).FirstOrDefault() ?? member.UrlAtClientHost
-        select new OldPeer(url?.Host ?? AsOneWord(member.PeerUrls[0]), url, source)
-        {
-            Ids = [member.Id],
-            MayBeSilent = mayBeSilent || HasLeft(facts, member.Id),
-        };
+        let peer = Locate(facts.Topology, member, source)
+        where peer is not null
+        select peer with { Ids = [member.Id], MayBeSilent = mayBeSilent || HasLeft(facts, member.Id) };
 
-    // A hostile member can list any text as a URL, and the advice repeats it.
-    private static string AsOneWord(string url)
-        => string.Concat(url.Select(c => char.IsAsciiLetterOrDigit(c) || ".:/@_-[]".Contains(c, StringComparison.Ordinal) ? c : '?'));
+    // Returns null if the member has only loopback URLs. A member with an invalid URL can be healthy, and on any host.
+    private static OldPeer? Locate(EtcdTopology topology, EtcdClusterMember member, string source)
+    {
+        if (member.ParsedPeerUrls.FirstOrDefault(url => !url.IsLocal) is { } peerUrl)
+        {
+            return new(peerUrl, source);
+        }
+
+        string? invalid = member.PeerUrls.FirstOrDefault(text => MemberUrl.Parse(text) is null);
+        if (invalid is null)
+        {
+            return null;
+        }
+
+        // After a manifest was copied, the client URL is that of another member.
+        MemberUrl? guess = member.UrlAtClientHost;
+        if (guess is not null && !topology.Members.Any(other => other.IsAt(guess.Host) && other.Name != member.Name))
+        {
+            return new(guess, source);
+        }
+
+        string name = member.Name.Length > 0 ? member.Name : member.Id;
+        return new(AsOneWord(invalid), Url: null, $"{source} (an invalid URL of the member {AsOneWord(name)})");
+    }
+
+    // A hostile member can list any text, and the advice repeats it.
+    private static string AsOneWord(string text)
+        => string.Concat(text.Select(c => char.IsAsciiLetterOrDigit(c) || ".:/@_-[]".Contains(c, StringComparison.Ordinal) ? c : '?'));
 
     // A member keeps its ID when it gets a new address. A member list without it shows nothing, because the cluster may have started
     // again without data.

@@ -80,6 +80,9 @@ public sealed class OldPeersTests
     [InlineData("https://x@10.0.0.7:2380", "https://10.0.0.7:2379", Peer)]
     [InlineData("https://10.0.0.7:99999", "https://10.0.0.7:99999", "https://10.0.0.7:99999")]
     [InlineData("https://bücher.test:2380", "", "https://b?cher.test:2380")]
+    [InlineData("https://10.0.0.7:99999,https://localhost:2380", "https://10.0.0.7:2379", Peer)]
+    [InlineData("https://localhost:2380,https://10.0.0.7:99999", "", "https://10.0.0.7:99999")]
+    [InlineData("https://10.0.0.7:99999", "https://10.0.0.6:2379", "https://10.0.0.7:99999")]
     [InlineData("x. Run $(id)", "", "x.?Run???id?")]
     public void A_peer_with_an_unusable_URL_must_answer_at_another_one_or_be_declared_lost(string peerUrls, string clientUrl, string named)
     {
@@ -92,6 +95,16 @@ public sealed class OldPeersTests
 
         Assert.Equal((named, false), PeerOf(facts));
         Assert.EndsWith($"-LostMember {CommandText.Argument(named)}", restore.Command, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_member_of_the_topology_with_an_invalid_peer_URL_is_no_old_peer()
+    {
+        ClusterFacts facts = Facts(Down);
+        EtcdSnapshotMember own = new("9", "infra0") { PeerUrls = ["https://10.0.0.6:99999"], ClientUrls = ["https://10.0.0.6:2379"] };
+        EtcdSnapshot snapshot = facts.Snapshots[0].Content with { Members = [own] };
+
+        Assert.Empty(OldPeers.Of(facts with { Snapshots = [new(snapshot, facts.Snapshots[0].Backup)] }, Restore(facts)));
     }
 
     [Fact]
