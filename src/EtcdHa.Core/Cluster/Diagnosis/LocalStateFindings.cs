@@ -37,8 +37,9 @@ internal static class LocalStateFindings
             yield break;
         }
 
+        // A refresh cannot log in at an invalid URL. The advice for a restore names such a peer.
         IEnumerable<string> peers = OldPeers.InConfigurations(facts)
-            .Where(peer => !peer.MayBeSilent && !MemberUrl.IsLocalHost(peer.Address))
+            .Where(peer => !peer.MayBeSilent && peer.Url is not null)
             .Select(peer => peer.Address);
         string[] silent = [.. peers.Distinct().Where(address => !facts.Topology.HasMemberAt(address))];
         if (silent.Length > 0)

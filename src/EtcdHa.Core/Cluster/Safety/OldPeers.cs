@@ -66,10 +66,9 @@ internal static class OldPeers
         bool hasList = facts.CurrentMemberList is not null || facts.Members.Any(host => host.StoredMembers?.Current.Count > 1);
         return from host in facts.OwnHosts
                from known in host.KnownMembers
-               let url = MemberUrl.Parse(known.PeerUrl)
-               where url is not null
+               from peer in Locate(EtcdClusterMember.At(known.Name, known.PeerUrl), $"the configuration of {host.Member}")
                let isOutdated = hasList || host.StoredMembers?.Current.Count > 0 || facts.RoleOf(host) == HostRole.Leftover
-               select new OldPeer(url, $"the configuration of {host.Member}") { MayBeSilent = isOutdated };
+               select peer with { MayBeSilent = isOutdated };
     }
 
     // If the operator has edited the addresses in the topology file, only the staging folder still lists the old hosts.
@@ -130,33 +129,30 @@ internal static class OldPeers
 
     private static IEnumerable<OldPeer> Of(ClusterFacts facts, IEnumerable<EtcdClusterMember> members, string source, bool mayBeSilent) =>
         from member in members
-        let peer = Locate(facts.Topology, member, source)
-        where peer is not null
+        from peer in Locate(member, source)
         select peer with { Ids = [member.Id], MayBeSilent = mayBeSilent || HasLeft(facts, member.Id) };
 
-    // Returns null if the member has only loopback URLs. A member with an invalid URL can be healthy, and on any host.
-    private static OldPeer? Locate(EtcdTopology topology, EtcdClusterMember member, string source)
+    // A member with an invalid peer URL can be healthy, and on any host. It is looked for at its client URL, but that does not settle the
+    // invalid one: a copied manifest has the name and the client URL of another member.
+    private static IEnumerable<OldPeer> Locate(EtcdClusterMember member, string source)
     {
         if (member.ParsedPeerUrls.FirstOrDefault(url => !url.IsLocal) is { } peerUrl)
         {
-            return new(peerUrl, source);
+            yield return new(peerUrl, source);
         }
 
-        string? invalid = member.PeerUrls.FirstOrDefault(text => MemberUrl.Parse(text) is null);
-        if (invalid is null)
+        if (member.PeerUrls.FirstOrDefault(text => MemberUrl.Parse(text) is null) is not { } invalid)
         {
-            return null;
+            yield break;
         }
 
-        // After a manifest was copied, the client URL is that of another member.
-        MemberUrl? guess = member.UrlAtClientHost;
-        if (guess is not null && !topology.Members.Any(other => other.IsAt(guess.Host) && other.Name != member.Name))
+        if (member.UrlAtClientHost is { } guess)
         {
-            return new(guess, source);
+            yield return new(guess, source);
         }
 
         string name = member.Name.Length > 0 ? member.Name : member.Id;
-        return new(AsOneWord(invalid), Url: null, $"{source} (an invalid URL of the member {AsOneWord(name)})");
+        yield return new(AsOneWord(invalid), Url: null, $"{source} (an invalid URL of the member {AsOneWord(name)})");
     }
 
     // A hostile member can list any text, and the advice repeats it.

@@ -73,18 +73,32 @@ public sealed class OldPeersTests
         Assert.Equal((Peer, hasList), PeerOf(facts));
     }
 
+    [Fact]
+    public void A_peer_with_an_invalid_URL_in_a_configuration_must_be_declared_lost()
+    {
+        ClusterFacts facts = ModelFacts.Of(new([Down]), host => host with
+        {
+            KubeadmConfig = $"initial-cluster: infra1=https://{Peer}:99999",
+            StoredMembers = null,
+        });
+
+        Assert.Equal(($"https://{Peer}:99999", false), PeerOf(facts));
+    }
+
     // etcd accepts such URLs, and a member with one can be healthy.
     [Theory]
-    [InlineData("https://a..b:2380,https://10.0.0.7:2380", "", Peer)]
+    [InlineData("https://a..b:2380,https://10.0.0.7:2380", "", $"{Peer},https://a..b:2380")]
     [InlineData("https://localhost:2380,https://10.0.0.7:2380", "", Peer)]
-    [InlineData("https://x@10.0.0.7:2380", "https://10.0.0.7:2379", Peer)]
+    [InlineData("https://x@10.0.0.7:2380", "https://10.0.0.7:2379", $"{Peer},https://x@10.0.0.7:2380")]
     [InlineData("https://10.0.0.7:99999", "https://10.0.0.7:99999", "https://10.0.0.7:99999")]
     [InlineData("https://bücher.test:2380", "", "https://b?cher.test:2380")]
-    [InlineData("https://10.0.0.7:99999,https://localhost:2380", "https://10.0.0.7:2379", Peer)]
+    [InlineData("https://10.0.0.7:99999,https://localhost:2380", "https://10.0.0.7:2379", $"{Peer},https://10.0.0.7:99999")]
     [InlineData("https://localhost:2380,https://10.0.0.7:99999", "", "https://10.0.0.7:99999")]
     [InlineData("https://10.0.0.7:99999", "https://10.0.0.6:2379", "https://10.0.0.7:99999")]
+    [InlineData("https://10.0.0.7:99999", "https://10.0.0.9:2379", "10.0.0.9,https://10.0.0.7:99999")]
+    [InlineData("https://10.0.0.6:2390,https://10.0.0.7:99999", "https://10.0.0.7:2379", $"{Peer},https://10.0.0.7:99999")]
     [InlineData("x. Run $(id)", "", "x.?Run???id?")]
-    public void A_peer_with_an_unusable_URL_must_answer_at_another_one_or_be_declared_lost(string peerUrls, string clientUrl, string named)
+    public void An_invalid_peer_URL_must_be_declared_lost_whatever_its_other_URLs_are(string peerUrls, string clientUrl, string named)
     {
         ClusterFacts facts = Facts(new(Role.Voter, Data.Empty, Pod.Exited));
         SavedSnapshot saved = facts.Snapshots[0];
@@ -93,18 +107,25 @@ public sealed class OldPeersTests
 
         EtcdAction restore = Assert.Single(ClusterStatus.Of(facts).NextSteps);
 
-        Assert.Equal((named, false), PeerOf(facts));
-        Assert.EndsWith($"-LostMember {CommandText.Argument(named)}", restore.Command, StringComparison.Ordinal);
+        string[] expected = named.Split(',');
+        Assert.Equal(expected.Select(address => (address, false)), PeersOf(facts));
+        string arguments = string.Join(", ", expected.Select(CommandText.Argument));
+        Assert.EndsWith($"-LostMember {arguments}", restore.Command, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_member_of_the_topology_with_an_invalid_peer_URL_is_no_old_peer()
+    // A copied manifest gives a peer the name and the client URL of a member of the topology.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Only_its_ID_shows_that_a_member_with_an_invalid_peer_URL_is_in_the_topology(bool hasIdOfHost)
     {
         ClusterFacts facts = Facts(Down);
-        EtcdSnapshotMember own = new("9", "infra0") { PeerUrls = ["https://10.0.0.6:99999"], ClientUrls = ["https://10.0.0.6:2379"] };
-        EtcdSnapshot snapshot = facts.Snapshots[0].Content with { Members = [own] };
+        string id = hasIdOfHost ? facts.Hosts[0].MemberId! : "9";
+        EtcdSnapshotMember entry = new(id, "infra0") { PeerUrls = ["https://10.0.0.7:99999"], ClientUrls = ["https://10.0.0.6:2379"] };
+        EtcdSnapshot snapshot = facts.Snapshots[0].Content with { Members = [entry] };
+        facts = facts with { Snapshots = [new(snapshot, facts.Snapshots[0].Backup)] };
 
-        Assert.Empty(OldPeers.Of(facts with { Snapshots = [new(snapshot, facts.Snapshots[0].Backup)] }, Restore(facts)));
+        Assert.Equal(("https://10.0.0.7:99999", hasIdOfHost), PeerOf(facts));
     }
 
     [Fact]
@@ -125,8 +146,10 @@ public sealed class OldPeersTests
     private static RestoreRequest Restore(ClusterFacts facts)
         => new(facts.Topology.Members) { SnapshotPath = facts.Snapshots[0].Content.Path };
 
-    private static (string Host, bool MayBeSilent) PeerOf(ClusterFacts facts)
-        => OldPeers.Of(facts, Restore(facts)).Select(peer => (peer.Address, peer.MayBeSilent)).Single();
+    private static (string Host, bool MayBeSilent) PeerOf(ClusterFacts facts) => PeersOf(facts).Single();
+
+    private static IEnumerable<(string Host, bool MayBeSilent)> PeersOf(ClusterFacts facts)
+        => OldPeers.Of(facts, Restore(facts)).Select(peer => (peer.Address, peer.MayBeSilent));
 
     private static ClusterFacts Facts(ModelHost host, Func<HostFacts, HostFacts>? change = null)
     {
