@@ -4,9 +4,9 @@
 Builds, tests and packages EtcdHa, builds its documentation site, and runs the local lab.
 
 .DESCRIPTION
-Requires only the .NET SDK, which downloads the PowerShell version in .config/dotnet-tools.json. Run this from the repository:
+Requires only the .NET SDK, which builds PowerShell from tests/pwsh. Run this from the repository:
 
-    dotnet tool exec -y PowerShell -- ./build.ps1 -Task Test
+    dotnet run --project tests/pwsh -- ./build.ps1 -Task Test
 
 The lab requires Debian and root. It installs its other dependencies from the machine's Debian mirror.
 
@@ -73,8 +73,8 @@ $version = (Import-PowerShellDataFile "$root/EtcdHa.psd1").ModuleVersion
 $results = "$root/output/test-results"
 $coverageReport = "$root/output/coverage"
 $pester = "$root/output/pester/6.2.0"
-# The command that starts this PowerShell. The .NET tool has no executable, so it is started through dotnet.
-$pwsh = if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { 'dotnet', 'exec', "$PSHOME/pwsh.dll" } else { , [Environment]::ProcessPath }
+# The tests run in this PowerShell, whichever one runs this script.
+$pwsh = 'dotnet', 'exec', "$root/tests/pwsh/bin/Release/net11.0/pwsh.dll"
 if ($KubernetesPath) { $env:ETCDHA_LAB_KUBERNETES = $PSCmdlet.GetUnresolvedProviderPathFromPSPath($KubernetesPath) }
 Import-Module "$root/tests/TestRunner.psm1" -Force
 
@@ -232,25 +232,36 @@ function Invoke-Tier {
     Complete-Test $result
 }
 
-# Precompiles the assemblies that dominate startup time, for this platform. Other platforms load the portable assemblies.
-# The next build removes the result from bin/.
+# Precompiles the assemblies that dominate startup time, for this platform and for the runtimes of PowerShell 7.6 and 7.7.
+# Other platforms load the portable assemblies. The next build removes the result from bin/.
 function Add-ReadyToRun {
-    $dotnet, $runtime = [Environment]::Version, [Runtime.InteropServices.RuntimeInformation]::RuntimeIdentifier
-    $package = "microsoft.netcore.app.crossgen2.$runtime"
-    $compiler = "$root/output/$package/$dotnet/tools/crossgen2$(if ($IsWindows) { '.exe' })"
-    if (-not (Test-Path $compiler)) {
-        Invoke-Step (New-Step download-crossgen ('dotnet', 'package', 'download', "$package@$dotnet", '--output', "$root/output") -Optional)
+    $query = '-nodeReuse:false', '-getItem:KnownCrossgen2Pack', '-getProperty:NETCoreSdkPortableRuntimeIdentifier'
+    $sdk = Invoke-Program dotnet msbuild "$root/src/EtcdHa" @query | ConvertFrom-Json
+    foreach ($compiler in $sdk.Items.KnownCrossgen2Pack | Where-Object TargetFramework -In 'net10.0', 'net11.0') {
+        Invoke-Crossgen $compiler.Crossgen2PackVersion $sdk.Properties.NETCoreSdkPortableRuntimeIdentifier
     }
-    if (-not (Test-Path $compiler)) {
-        Write-Warning "Could not download $package $dotnet. The module works without precompiled assemblies, but its first command takes a second longer."
+}
+
+function Invoke-Crossgen {
+    param([version] $Dotnet, [string] $Platform)
+    $compilerPackage = "microsoft.netcore.app.crossgen2.$Platform"
+    $runtimePackage = "microsoft.netcore.app.runtime.$Platform"
+    $compiler = "$root/output/$compilerPackage/$Dotnet/tools/crossgen2$(if ($IsWindows) { '.exe' })"
+    $runtime = "$root/output/$runtimePackage/$Dotnet/runtimes/$Platform"
+    if ((Test-Path $compiler, $runtime) -contains $false) {
+        $download = 'dotnet', 'package', 'download', "$compilerPackage@$Dotnet", "$runtimePackage@$Dotnet", '--output', "$root/output"
+        Invoke-Step (New-Step "download-crossgen-$($Dotnet.Major)" $download -Optional)
+    }
+    if ((Test-Path $compiler, $runtime) -contains $false) {
+        Write-Warning "Could not download $compilerPackage and $runtimePackage $Dotnet. On that runtime, the module's first command takes a second longer."
         return
     }
     if (-not $IsWindows) { Invoke-Program chmod +x $compiler }
     $dependencies = "$root/bin/Dependencies"
-    $target = New-Item -ItemType Directory "$dependencies/net$($dotnet.Major)-$runtime" -Force
-    $references = (Split-Path ([object].Assembly.Location)), "$root/bin", $dependencies | ForEach-Object { "--reference=$_/*.dll" }
+    $target = New-Item -ItemType Directory "$dependencies/net$($Dotnet.Major)-$Platform" -Force
+    $references = "$runtime/lib/net$($Dotnet.Major).0", "$root/bin", $dependencies | ForEach-Object { "--reference=$_/*.dll" }
     Invoke-Step ('EtcdHa.Core', 'BouncyCastle.Cryptography', 'Renci.SshNet', 'YamlDotNet', 'Tomlyn', 'Grpc.Net.Client' | ForEach-Object {
-            New-Step "precompile-$_" ($compiler, "$dependencies/$_.dll", '--optimize', '--out', "$target/$_.dll" + $references)
+            New-Step "precompile-$($Dotnet.Major)-$_" ($compiler, "$dependencies/$_.dll", '--optimize', '--out', "$target/$_.dll" + $references)
         })
 }
 
@@ -342,7 +353,7 @@ function Invoke-Benchmark {
     if ($obstacle = Get-LabObstacle) { throw "The benchmark runs on the lab, which cannot start, because $obstacle." }
     Invoke-Step (New-BuildStep tests/EtcdHa.Benchmarks)
     Invoke-Package
-    $runner = 'dotnet', 'exec', "$root/tests/EtcdHa.Benchmarks/bin/Release/net10.0/EtcdHa.Benchmarks.dll"
+    $runner = 'dotnet', 'exec', "$root/tests/EtcdHa.Benchmarks/bin/Release/net11.0/EtcdHa.Benchmarks.dll"
     $names = @($Scenario -split ',' | Where-Object { $_ })
     $own = Get-Lab etcdha-benchmark
     try {

@@ -9,7 +9,7 @@ $labSkipReason = $obstacle ? "the lab cannot start, because $obstacle" : $null
 
 function Get-TestProgram {
     param([string] $Project)
-    'dotnet', 'exec', "$root/tests/$Project/bin/Release/net10.0/$(Split-Path $Project -Leaf).dll", '-noColor', '-noLogo', '-noAutoReporters'
+    'dotnet', 'exec', "$root/tests/$Project/bin/Release/net11.0/$(Split-Path $Project -Leaf).dll", '-noColor', '-noLogo', '-noAutoReporters'
 }
 
 function New-XunitJob {

@@ -18,7 +18,6 @@ concurrency:
 env:
   DOTNET_CLI_TELEMETRY_OPTOUT: '1'
   DOTNET_NOLOGO: '1'
-  POWERSHELL_TELEMETRY_OPTOUT: '1'
 
 jobs:
   unit:
@@ -28,9 +27,6 @@ jobs:
         os: [windows-latest, macos-latest, ubuntu-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
-    defaults:
-      run:
-        shell: pwsh
     steps:
       - uses: actions/checkout@v5
         with:
@@ -41,15 +37,15 @@ jobs:
           global-json-file: global.json
 
       - name: Run the unit tests
-        run: ./build.ps1 -Task Unit
+        run: dotnet run --project tests/pwsh -- ./build.ps1 -Task Unit
 
       - name: Build the package
         if: ${{ !cancelled() }}
-        run: ./build.ps1 -Task Package
+        run: dotnet run --project tests/pwsh -- ./build.ps1 -Task Package
 
       - name: Install and import the package
         if: ${{ !cancelled() }}
-        run: ./tests/Acceptance/Test-Package.ps1 -Package output
+        run: dotnet run --project tests/pwsh -- ./tests/Acceptance/Test-Package.ps1 -Package output
 
       - name: Upload the test results
         if: ${{ !cancelled() }}

@@ -55,7 +55,7 @@ jobs:
           global-json-file: global.json
 
       - name: Build and test the package
-        run: ./build.ps1 -Task Test
+        run: dotnet run --project tests/pwsh -- ./build.ps1 -Task Test
         env:
           # With CI=true, the task requires the lab, which the job "platforms" runs. Here, the demonstration with real etcd runs instead.
           CI: 'false'
@@ -63,7 +63,7 @@ jobs:
           RestoreLockedMode: 'true'
 
       - name: Install and import the package
-        run: ./tests/Acceptance/Test-Package.ps1 -Package output
+        run: dotnet run --project tests/pwsh -- ./tests/Acceptance/Test-Package.ps1 -Package output
 
       - uses: actions/upload-artifact@v4
         with:

@@ -23,8 +23,8 @@ function Invoke-Lab {
     $output | Where-Object { $_ -isnot [System.Management.Automation.ErrorRecord] }
 }
 
-# Returns the program and the first arguments that start this PowerShell. The .NET tool has no executable.
+# Returns the program and the first arguments that start this PowerShell. The one in tests/pwsh has no executable.
 function Get-PowerShellCommand {
-    if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { [Environment]::ProcessPath, @('exec', "$PSHOME/pwsh.dll") }
+    if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { [Environment]::ProcessPath, @('exec', [Reflection.Assembly]::GetEntryAssembly().Location) }
     else { [Environment]::ProcessPath, @() }
 }

@@ -16,6 +16,16 @@ Describe 'The package' -Tag Core {
         $notices | Should -Contain 'Copyright (c) 2006 Kirill Simonov'
     }
 
+    It 'loads the core that was precompiled for this runtime' {
+        $runtime = "net$([Environment]::Version.Major)-$([Runtime.InteropServices.RuntimeInformation]::RuntimeIdentifier)"
+        $precompiled = Join-Path $module bin Dependencies $runtime EtcdHa.Core.dll
+        if (-not (Test-Path $precompiled) -and $env:CI -ne 'true') { Set-ItResult -Skipped -Because "nothing was precompiled for $runtime" }
+
+        $null = New-EtcdMember infra0 10.0.0.6
+
+        [AppDomain]::CurrentDomain.GetAssemblies().Where({ $_.GetName().Name -eq 'EtcdHa.Core' }).Location | Should -Be $precompiled
+    }
+
     It 'has examples that find the module although it is not installed' {
         $program, $first = Get-PowerShellCommand
         $errors = & $program @first -NoProfile -Command @"
@@ -35,11 +45,11 @@ Describe 'Write-Notices.ps1' -Tag Core {
         function Get-Notice([string] $Metadata, [string[]] $Bundled = 'Sample.dll') {
             $folder = Join-Path $TestDrive (New-Guid)
             $files = @{
-                'packages.lock.json'                       = '{ "dependencies": { "net8.0": { "Sample": { "resolved": "1.0.0" } } } }'
+                'packages.lock.json'                       = '{ "dependencies": { "net10.0": { "Sample": { "resolved": "1.0.0" } } } }'
                 'obj/project.assets.json'                  = @{ packageFolders = @{ "$folder/cache" = @{} } } | ConvertTo-Json
                 'cache/sample/1.0.0/sample.nuspec'         = "<package><metadata>$Metadata</metadata></package>"
                 'cache/sample/1.0.0/NOTICE'                = 'The notice of Sample'
-                'cache/sample/1.0.0/lib/net8.0/Sample.dll' = ''
+                'cache/sample/1.0.0/lib/net10.0/Sample.dll' = ''
             }
             $Bundled | ForEach-Object { $files["module/bin/$_"] = '' }
             $files.GetEnumerator() | ForEach-Object { $null = New-Item "$folder/$($_.Key)" -Value $_.Value -Force }

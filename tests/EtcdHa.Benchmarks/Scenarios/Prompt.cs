@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Reflection;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 
@@ -11,16 +10,13 @@ internal sealed class Prompt : IDisposable
 
     private static readonly bool IsVerbose = Environment.GetEnvironmentVariable("ETCDHA_BENCHMARK_VERBOSE") == "1";
 
-    private static readonly string Dll = Path.Combine(
-        typeof(Prompt).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "PowerShellFolder").Value!,
-        "pwsh.dll");
+    private static readonly string Dll = Path.Combine(AppContext.BaseDirectory, "pwsh.dll");
 
     private readonly Process _pwsh = Process.Start(
         new ProcessStartInfo("dotnet", ["exec", Dll, "-NoProfile", "-File", Bench.Script("prompt.ps1")])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-            Environment = { ["POWERSHELL_TELEMETRY_OPTOUT"] = "1" },
         })!;
 
     private long _empty;

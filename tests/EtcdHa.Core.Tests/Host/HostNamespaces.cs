@@ -39,7 +39,7 @@ internal sealed class HostNamespaces : IAsyncDisposable
         _unshare.StandardInput.Close();
 
         // In a container whose process 1 reaps no orphans, the namespace lasts as long as its zombies do.
-        await Task.WhenAny(_unshare.WaitForExitAsync(), Task.Delay(TimeSpan.FromSeconds(5)));
+        await _unshare.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(5)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _unshare.Dispose();
     }
 }

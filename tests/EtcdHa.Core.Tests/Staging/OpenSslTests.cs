@@ -27,7 +27,7 @@ public sealed class OpenSslTests : IDisposable
 
         foreach (EtcdCertificate certificate in set.Certificates)
         {
-            bool isClient = !certificate.SubjectAlternativeName.Any();
+            bool isClient = certificate.SubjectAlternativeName.Count == 0;
             Assert.Equal(
                 $"{certificate.Path}: OK",
                 await OpenSsl.RunAsync(

@@ -59,7 +59,7 @@ public sealed class TestRunnerTests : IDisposable
     {
         PwshResult result = Pwsh.Run("-Command", $"""
             Import-Module '{Path.Combine(BuiltModule.Root, "tests", "TestRunner.psm1")}'
-            $pwsh = 'dotnet', 'exec', "$PSHOME/pwsh.dll", '-NoProfile'
+            $pwsh = 'dotnet', 'exec', [Reflection.Assembly]::GetEntryAssembly().Location, '-NoProfile'
             {script}
             """);
         Assert.Equal("", result.Errors);

@@ -19,7 +19,7 @@ internal static class BuiltModule
     public static string Dependencies { get; } = Path.Combine(Bin, "Dependencies");
 
     /// <summary>The compiler's XML comments of the module's assemblies.</summary>
-    public static string Comments { get; } = Path.Combine(Root, "src/EtcdHa/bin", Configuration, "net8.0");
+    public static string Comments { get; } = Path.Combine(Root, "src/EtcdHa/bin", Configuration, "net10.0");
 
     private static string Configuration => typeof(BuiltModule).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
 

@@ -1,16 +1,12 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Reflection;
 
 namespace EtcdHa.Tests.Engine;
 
-/// <summary>
-/// Runs pwsh.dll directly as a process. The dotnet tool's launcher starts pwsh as a grandchild, which signals would not reach.
-/// </summary>
+/// <summary>Runs the PowerShell of tests/pwsh as a process.</summary>
 internal static class Pwsh
 {
-    private static readonly string Dll = Path.Combine(
-        typeof(Pwsh).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "PowerShellFolder").Value!, "pwsh.dll");
+    private static readonly string Dll = Path.Combine(AppContext.BaseDirectory, "pwsh.dll");
 
     // Only guards against a hang. On a busy machine, a second of work can take a minute.
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromMinutes(5);
@@ -28,7 +24,6 @@ internal static class Pwsh
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        start.Environment["POWERSHELL_TELEMETRY_OPTOUT"] = "1";
         Process process = Process.Start(start)!;
         process.StandardInput.Close();
         return process;

@@ -86,7 +86,9 @@ public class ImportTests
     [Fact]
     public void Every_dependency_of_the_core_is_shipped_or_is_part_of_the_runtime_unless_only_banned_APIs_need_it()
     {
-        string framework = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
+        // The runtime of this test is newer, and has libraries that the runtime of PowerShell 7.6 lacks.
+        string framework = typeof(ImportTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .Single(attribute => attribute.Key == "OldestRuntime").Value!;
         string[] missing =
         [
             .. Directory.EnumerateFiles(BuiltModule.Dependencies, "*.dll")

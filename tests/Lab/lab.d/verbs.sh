@@ -258,15 +258,15 @@ verb_exec() {
 
 # Starts PowerShell inside the lab's network, with a prompt or with the given arguments. The checkout is on the module path.
 verb_pwsh() {
-    local home
+    local pwsh
     need_lab
     built ../../bin EtcdHa.dll >/dev/null
     mkdir -p "$LAB_STATE/modules"
     ln -sfn "$(realpath "$LAB_DIR/../..")" "$LAB_STATE/modules/EtcdHa"
-    # Find pwsh outside the lab's network, because its first use downloads it. Then run it directly, so that it receives signals.
-    home=$(cd "$LAB_DIR" && POWERSHELL_TELEMETRY_OPTOUT=1 dotnet tool exec -y PowerShell -- -NoProfile -Command '$PSHOME')
+    # Build pwsh outside the lab's network, because the first build downloads it. Then run it directly, so that it receives signals.
+    pwsh=$(dotnet build "$LAB_DIR/../pwsh" -nodeReuse:false -target:Build -getProperty:TargetPath)
     [ $# -gt 0 ] || set -- -NoLogo -NoExit -Command 'Import-Module EtcdHa'
-    PSModulePath=$LAB_STATE/modules POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off verb_exec dotnet exec "$home/pwsh.dll" "$@"
+    PSModulePath=$LAB_STATE/modules verb_exec dotnet exec "$pwsh" "$@"
 }
 
 built() { # FOLDER FILE

@@ -2,8 +2,8 @@
 # The Windows build of PowerShell under Wine. Everything is unpacked into the cache, so nothing is installed on this machine.
 
 WINE_PACKAGES=wine,wine64,libgnutls30t64,libfreetype6,libfontconfig1,dash,coreutils,base-files
-WINE_POWERSHELL=7.6.9
-WINE_DOTNET=10.0.12
+WINE_POWERSHELL=7.6.10
+WINE_DOTNET=10.0.15
 
 wine_dir() { echo "$LAB_HOME/wine-$(hash_of lab.d/wine.sh "$LAB_SUITE")"; }
 

@@ -149,7 +149,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             return works ? "ready" : "not ready";
         }
 
-        return host.ApiServer!.Processes.Any() ? "unknown" : "not ready";
+        return host.ApiServer!.Processes.Count > 0 ? "unknown" : "not ready";
     }
 
     private static Finding ReportUnreadableObjects(ClusterFacts facts, ControlPlaneCheck[] failing, bool isHeld)
@@ -451,7 +451,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         }
 
         // Without a process or a valid manifest, its endpoints and files are unknown.
-        if (!server.Processes.Any() && server.Manifest is null)
+        if (server.Processes.Count == 0 && server.Manifest is null)
         {
             return null;
         }
@@ -673,7 +673,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
     private Proposal Start()
     {
-        if (server.Processes.Any())
+        if (server.Processes.Count > 0)
         {
             return Restart();
         }

@@ -74,7 +74,7 @@ internal static class HostFindings
         }
 
         // The remedy restarts the members, which must wait until the operator has chosen the data.
-        if (facts.NeedsRollback || DataComparison.Divergent(facts.Comparison).Any())
+        if (facts.NeedsRollback || DataComparison.Divergent(facts.Comparison).Count > 0)
         {
             yield break;
         }

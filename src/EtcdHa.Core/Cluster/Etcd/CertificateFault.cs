@@ -244,7 +244,7 @@ internal static class CertificateFault
     private static string? HostProblem(X509Certificate certificate, string host)
     {
         // Go, and therefore etcdctl, does not match the host name against the common name.
-        using var leaf = new DotNet.X509Certificate2(certificate.GetEncoded());
+        using DotNet.X509Certificate2 leaf = DotNet.X509CertificateLoader.LoadCertificate(certificate.GetEncoded());
         if (leaf.MatchesHostname(host, allowWildcards: true, allowCommonName: false))
         {
             return null;

@@ -142,13 +142,7 @@ internal sealed class CertificateDocument
     {
         try
         {
-            // Reject PKCS#12 and PKCS#7 containers, which X509Certificate2 would accept. Their first ASN.1 element is not a sequence.
-            if (!new AsnReader(der, AsnEncodingRules.DER).ReadSequence().PeekTag().HasSameClassAndValue(Asn1Tag.Sequence))
-            {
-                return null;
-            }
-
-            using X509Certificate2 certificate = new(der);
+            using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(der);
             return new CertificateDocument(der, certificate);
         }
         catch (Exception e) when (e is CryptographicException or AsnContentException or ArgumentException)

@@ -41,7 +41,8 @@ internal static class KeyAlgorithms
             return null;
         }
 
-        AsnReader parameters = new(key.EncodedParameters.RawData, AsnEncodingRules.DER);
+        byte[] encoded = key.EncodedParameters?.RawData ?? throw new CryptographicException("The ECDSA key names no curve.");
+        AsnReader parameters = new(encoded, AsnEncodingRules.DER);
         if (!parameters.PeekTag().HasSameClassAndValue(Asn1Tag.ObjectIdentifier))
         {
             return "a curve with explicit parameters";

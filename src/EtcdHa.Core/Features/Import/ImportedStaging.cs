@@ -67,7 +67,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
     {
         var folder = new StagingFolder(stagingPath);
         bool isImported = folder.Files.Exists(folder.TopologyPath) && !StagingContent.HasMemberKeys(stagingPath);
-        if (!isImported && folder.Files.Entries(folder.Path).Any())
+        if (!isImported && folder.Files.Entries(folder.Path).Count > 0)
         {
             throw new EtcdStagingException(EtcdError.StagingFolderNotEmpty, folder.Path);
         }

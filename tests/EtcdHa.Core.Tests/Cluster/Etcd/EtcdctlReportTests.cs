@@ -151,7 +151,7 @@ public sealed partial class EtcdctlReportTests
 
         Assert.Contains(
             "\"error\":\"a \\\"b\\\" \\\\ \\u003cc\\u003e \\u0026 \\u2028 \u00b5 \\u0001 \\t\\r\\n\"", json, StringComparison.Ordinal);
-        Assert.Equal(error, JsonDocument.Parse(json).RootElement[0].GetProperty("error").GetString());
+        Assert.Equal(error, JsonElement.Parse(json)[0].GetProperty("error").GetString());
     }
 
     private static EtcdEndpointHealth Row(string endpoint)
@@ -194,7 +194,7 @@ public sealed partial class EtcdctlReportTests
 
     private static EtcdEndpointHealth[] FromJson(string json) =>
     [
-        .. JsonDocument.Parse(json).RootElement.EnumerateArray().Select(e => new EtcdEndpointHealth
+        .. JsonElement.Parse(json).EnumerateArray().Select(e => new EtcdEndpointHealth
         {
             Endpoint = e.GetProperty("endpoint").GetString()!,
             Healthy = e.GetProperty("health").GetBoolean(),

@@ -49,6 +49,16 @@ public sealed class CertificateChecksTests : IDisposable
     }
 
     [Fact]
+    public void A_certificate_whose_ECDSA_key_names_no_curve_is_damaged()
+    {
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using X509Certificate2 ca = Foreign.Ca(key, "CN=etcd-ca");
+        string pem = OddCertificate.Of(ca.ExportCertificatePem(), key.ExportECPrivateKeyPem(), "ECDSA without a curve");
+
+        Assert.Null(Assert.Single(CertificateDocument.ReadAll(pem)));
+    }
+
+    [Fact]
     public void A_missing_key_a_mismatched_key_and_a_missing_SAN_are_reported()
     {
         using PemWithKey leaf = Make.Leaf(_ca, Make.Profile(KubeadmCertificates.ServerName, new EtcdMember("infra0", "10.0.0.9")));

@@ -82,7 +82,7 @@ public class GoldenCertificateTests
                         CertificateChecks.CheckLeaf(golden.Certificate(profile.Name), key, ca, profile, topology.EncryptionAlgorithm, now);
                     Assert.Equal(expires, findings.Count == 1 && findings[0].StartsWith("expired", StringComparison.Ordinal));
                     Assert.True(expires || findings.Count == 0, string.Join('\n', findings));
-                    Assert.Equal(expires, CertificateChecks.CheckCa(ca, null, now).Any());
+                    Assert.Equal(expires, CertificateChecks.CheckCa(ca, null, now).Count > 0);
                 }
             });
     }

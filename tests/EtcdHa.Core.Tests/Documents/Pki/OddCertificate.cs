@@ -28,6 +28,7 @@ internal static class OddCertificate
         ["RSA-8192"] = fields => fields[PublicKey] = RsaKey(8192),
         ["RSA-16384"] = fields => fields[PublicKey] = RsaKey(16384),
         ["RSA without NULL"] = fields => fields[PublicKey] = RsaKey(2048, hasNull: false),
+        ["ECDSA without a curve"] = fields => fields[PublicKey] = Convert.FromHexString("300F300906072A8648CE3D020103020004"),
         ["repeated extension"] = fields => Extend(fields, ("1.2.3.4", false, "0500"), ("1.2.3.4", false, "0500")),
         ["unknown extension"] = fields => Extend(fields, ("1.2.3.4", false, "0500")),
         ["unknown critical extension"] = fields => Extend(fields, ("1.2.3.4", true, "0500")),

@@ -83,5 +83,5 @@ public sealed class SnapshotReaderTests
 
     // The tools of 3.7 print one line per member.
     private static JsonElement Json(string version, string file)
-        => JsonDocument.Parse(Golden.Text($"snapshots/{version}/{file}").Split('\n')[0]).RootElement;
+        => JsonElement.Parse(Golden.Text($"snapshots/{version}/{file}").Split('\n')[0]);
 }

@@ -31,7 +31,7 @@ public sealed class SnapshotBootTests : IDisposable
         BootedSnapshot booted = await BootAsync(host, etcd, Golden.PathOf(Snapshots + "snapshot.db"), reported.Add);
 
         JsonElement member =
-            JsonDocument.Parse(Golden.Text(Snapshots + "endpoint-hashkv.json").Split('\n')[0]).RootElement[0].GetProperty("HashKV");
+            JsonElement.Parse(Golden.Text(Snapshots + "endpoint-hashkv.json").Split('\n')[0])[0].GetProperty("HashKV");
         Assert.Equal(member.GetProperty("hash").GetUInt32(), booted.Hash.Hash);
         Assert.Equal(member.GetProperty("compact_revision").GetInt64(), booted.Hash.CompactRevision);
         Assert.StartsWith("3.", booted.Version, StringComparison.Ordinal);

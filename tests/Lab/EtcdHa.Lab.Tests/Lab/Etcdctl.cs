@@ -53,5 +53,5 @@ internal static class Etcdctl
 
     /// <summary>Like <see cref="Run"/>, but returns the elements of a JSON array.</summary>
     public static IReadOnlyList<JsonElement> Json(LabHost host, EtcdTopology topology, string endpoint, string command)
-        => [.. JsonDocument.Parse(Run(host, topology, endpoint, command + " --write-out=json")).RootElement.EnumerateArray()];
+        => [.. JsonElement.Parse(Run(host, topology, endpoint, command + " --write-out=json")).EnumerateArray()];
 }

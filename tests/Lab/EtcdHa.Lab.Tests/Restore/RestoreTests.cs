@@ -245,7 +245,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         {
             Task<string?> line = client.StandardOutput.ReadLineAsync();
             Assert.True(line.Wait(ScriptTimeout), "the client saw nothing");
-            JsonElement reported = JsonDocument.Parse(line.Result!).RootElement;
+            JsonElement reported = JsonElement.Parse(line.Result!);
             long compacted = reported.GetProperty("CompactRevision").GetInt64();
             return compacted > 0 ? compacted : reported.GetProperty("Events")[0].GetProperty("kv").GetProperty("mod_revision").GetInt64();
         }

@@ -44,7 +44,7 @@ public abstract class RunbookTest : IDisposable
     internal static void RequireCluster(LabHost[] hosts, string kept = "original")
     {
         JsonElement[] members =
-            [.. JsonDocument.Parse(hosts[0].Ctl("ctl member list --write-out=json")).RootElement.GetProperty("members").EnumerateArray()];
+            [.. JsonElement.Parse(hosts[0].Ctl("ctl member list --write-out=json")).GetProperty("members").EnumerateArray()];
         Assert.Equal(
             hosts.Select(h => $"https://{h.Address}:2380").Order(), members.Select(m => m.GetProperty("peerURLs")[0].GetString()).Order());
         Assert.DoesNotContain(members, member => member.TryGetProperty("isLearner", out _));
