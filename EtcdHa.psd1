@@ -1,12 +1,12 @@
 @{
     RootModule           = 'bin/EtcdHa.dll'
-    ModuleVersion        = '0.1.0'
+    ModuleVersion        = '0.2.0'
     GUID                 = '6f0c7a44-5f0e-4a53-9e0a-6f8e1d5f3b21'
     Author               = 'EtcdHa maintainers'
     CompanyName          = 'EtcdHa'
     Copyright            = '(c) EtcdHa maintainers'
     Description          = 'Builds and operates highly available etcd clusters for kubeadm over SSH: install, monitor, renew certificates, back up, restore and upgrade.'
-    PowerShellVersion    = '7.4'
+    PowerShellVersion    = '7.6'
     CompatiblePSEditions = @('Core')
     RequiredAssemblies   = @()
     FormatsToProcess     = @('bin/EtcdHa.Format.ps1xml')

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 <#
 .SYNOPSIS
 Builds, tests and packages EtcdHa, builds its documentation site, and runs the local lab.
@@ -14,7 +14,8 @@ The lab requires Debian and root. It installs its other dependencies from the ma
 Build     Builds the solution with the analyzers. You can then import ./EtcdHa.psd1.
 Unit      Runs the unit tests. They need neither root nor a network, and run on any operating system.
 Test      Runs the unit tests, the core Pester tests, and the life of one cluster on the lab. Without the lab, runs the demonstration.
-CI        Runs Test, the integration tests, a cluster on real Kubernetes, four kills, fixed sequences, and the analyzers. Needs the lab.
+CI        Runs Test, the core Pester tests in PowerShell 7.6, the integration tests, a cluster on real Kubernetes, four kills, fixed
+          sequences, and the analyzers. Needs the lab, and micromamba or conda.
 Soak      Runs all other tests. Needs the lab.
           The test tasks build first, write logs and junit.xml to output/test-results, and end with "N passed, N failed, N skipped".
 Approve   Updates the approved texts, the golden files and the recorded output of the runbooks. Review the diff afterwards.
@@ -126,8 +127,9 @@ function Get-LabObstacle {
     if ($LASTEXITCODE -ne 0) { "$($message | Select-Object -Last 1)" -replace '^lab: ' }
 }
 
-function Test-Conda {
-    [bool] (Get-Command micromamba, conda -CommandType Application -ErrorAction Ignore)
+# Returns the path of micromamba or conda, or nothing.
+function Get-Conda {
+    Get-Command micromamba, conda -CommandType Application -ErrorAction Ignore | Select-Object -First 1 -ExpandProperty Source
 }
 
 # Returns the command for a named lab, which is separate from the lab of -Task Lab.
@@ -315,7 +317,7 @@ function Invoke-Lab {
     $isUp = $LASTEXITCODE -eq 0
     Invoke-Step @(
         New-BuildStep src/EtcdHa
-        if (-not $isUp -and ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES)) {
+        if (-not $isUp -and ((Get-Conda) -or $env:ETCDHA_LAB_KUBERNETES)) {
             New-Step download-kubernetes ($lab, 'fetch', 'real') -Optional:(-not $KubernetesPath)
         }
     )

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 <#
 .SYNOPSIS
 Fails if the table of Kubernetes releases or of etcd advisories is older than 60 days. The release workflow runs this script.

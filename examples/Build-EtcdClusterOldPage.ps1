@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 <#
 .SYNOPSIS
 Builds an etcd cluster as the kubeadm guide for Kubernetes 1.13 to 1.22 described it.

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 <#
 .SYNOPSIS
 Runs a three-member etcd cluster on this machine, from the files that EtcdHa generates. Needs neither root nor hosts.

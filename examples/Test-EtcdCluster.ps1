@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 <#
 .SYNOPSIS
 A health check for schedulers and monitoring. Exits with 0 if every endpoint is healthy and no certificate expires soon, and 1 otherwise.

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # Runs programs for build.ps1 and reports their results. Every test runs once: a failure is never retried.
 $ErrorActionPreference = 'Stop'
 $clock = [Diagnostics.Stopwatch]::StartNew()

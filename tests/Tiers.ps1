@@ -40,19 +40,23 @@ function New-IntegrationJob {
 
 # Each job gets a home folder of its own, into which it may install the package.
 function New-PesterJob {
-    param([string] $Name, [string[]] $Argument = @(), [string[]] $PowerShell = $pwsh)
+    param([string] $Name, [string[]] $Argument = @(), [string[]] $PowerShell = $pwsh, [string] $Version = '7.7')
     $homeFolder = New-Item -ItemType Directory "$root/output/home/$Name" -Force
     $environment = @(if (-not $IsWindows) { 'env', "HOME=$homeFolder" })
     $script = '-NoProfile', '-File', "$root/tests/Acceptance/Invoke-Acceptance.ps1", '-Pester', "$pester/tools/Pester.psd1", '-Package', "$root/output"
+    $script += '-PowerShellVersion', $Version
     $reason = @(if ($labSkipReason) { '-SkipReason', $labSkipReason })
     @{ Name = $Name; Command = $environment + $PowerShell + $script + $Argument + $reason + '-ResultPath'; OnLab = $true }
 }
 
-function New-OlderPowerShellJob {
-    param([string] $Version)
-    if ($Version -eq '7.5' -and -not (Test-Conda)) { return @{ Name = "acceptance-$Version"; Skip = 'needs micromamba or conda on the PATH' } }
-    $program = & "$root/tests/Acceptance/Install-PowerShell.ps1" -Version $Version -Destination "$root/output/powershell"
-    New-PesterJob "acceptance-$Version" ('-Core', '-PowerShellVersion', $Version) $program
+# The long-term release of PowerShell runs on .NET 10, which conda-forge's package includes.
+$pwsh76Folder = "$root/output/powershell-7.6"
+
+function New-PowerShell76Step {
+    $conda = Get-Conda
+    if (-not $conda) { throw 'PowerShell 7.6 cannot be installed, because neither micromamba nor conda is on the PATH.' }
+    $command = $conda, 'create', '--yes', '--quiet', '--prefix', $pwsh76Folder, '--override-channels', '--channel', 'conda-forge', 'powershell=7.6'
+    New-Step download-powershell $command -Lane lab
 }
 
 # Returns the set-up step for an entry of a part's Needs. Tests whose download has no source on this machine skip themselves,
@@ -65,8 +69,9 @@ function New-DownloadStep {
     if ($obstacle) { return }
     switch ($Need) {
         'tools' { New-Step install-tools ($lab, 'tools') -Lane lab }
-        'real' { if ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES -or $Task -eq 'CI') { New-Step download-kubernetes ($lab, 'fetch', 'real') -Lane lab } }
-        { $_ -in '1.17.5', 's3' } { if (Test-Conda) { New-Step "download-$_" ($lab, 'fetch', $_) -Lane lab } }
+        'real' { if ((Get-Conda) -or $env:ETCDHA_LAB_KUBERNETES -or $Task -eq 'CI') { New-Step download-kubernetes ($lab, 'fetch', 'real') -Lane lab } }
+        { $_ -in '1.17.5', 's3' } { if (Get-Conda) { New-Step "download-$_" ($lab, 'fetch', $_) -Lane lab } }
+        'powershell' { New-PowerShell76Step }
         'ubuntu' { New-Step download-ubuntu ($lab, 'fetch', 'ubuntu') -Lane lab }
         'wine' { if ($isX64) { New-Step download-wine ($lab, 'fetch', 'wine') -Lane lab } }
     }
@@ -159,6 +164,11 @@ $tiers = @{
         }
         members     = @{ Needs = 'lab'; Jobs = { New-CiJob members } }
 
+        acceptance76 = @{
+            Needs = 'lab', 'pester', 'powershell'
+            Jobs  = { New-PesterJob acceptance76 '-Core' -PowerShell "$pwsh76Folder/bin/pwsh" -Version '7.6' }
+        }
+
         # The README's commands run the demonstration for everyone who cannot start the lab.
         demonstration = $demonstration
 
@@ -226,7 +236,5 @@ $tiers.Soak.acceptance = @{
         New-PesterJob acceptance-installed
         New-PesterJob acceptance-readme '-Readme'
         $isX64 ? (New-PesterJob acceptance-wine '-Wine') : @{ Name = 'acceptance-wine'; Skip = 'Wine needs an x86-64 machine' }
-        New-OlderPowerShellJob 7.4
-        New-OlderPowerShellJob 7.5
     }
 }

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 <#
 .SYNOPSIS
 Tests that a cluster is healthy and matches its topology. Requires Pester 5.7 or 6.

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # Checks for drift as a team would, with one assertion per cluster.
 
 BeforeAll {

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # The PowerShell conventions that an experienced user expects. No hosts are needed.
 
 BeforeAll {

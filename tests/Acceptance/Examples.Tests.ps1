@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # Runs the examples of the help, unchanged, on the lab. An example that needs something that the lab lacks is skipped with that reason.
 # Help.Tests.ps1 checks the syntax and the parameter names of all examples.
 

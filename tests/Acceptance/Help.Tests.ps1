@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # The help of every cmdlet. No hosts are needed.
 
 BeforeDiscovery {

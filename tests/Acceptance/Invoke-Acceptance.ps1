@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 <#
 .SYNOPSIS
 Runs the acceptance tests on the packaged module, and ends with a summary in xUnit's format. Exits with 1 if a test fails.
@@ -22,7 +22,7 @@ Runs only the tests with the tag Readme, which are otherwise left out.
 Runs only the tests with the tag Wine, which are otherwise left out. Run "tests/Lab/lab fetch wine" first.
 
 .PARAMETER PowerShellVersion
-The version that must run the tests, such as 7.4.
+The version that must run the tests, such as 7.6.
 
 .PARAMETER SkipReason
 Why the lab is not available. The tests that need hosts report it.
@@ -47,7 +47,7 @@ $ErrorActionPreference = 'Stop'
 . $PSScriptRoot/Lab.ps1
 
 if ($Core) {
-    # The PowerShell 7.4 of Install-PowerShell.ps1 has no PSResourceGet.
+    # On Windows, HOME does not move the folder into which PSResourceGet installs, so an installation would replace the user's module.
     $env:PSModulePath = "$(Resolve-Path $Package)$([IO.Path]::PathSeparator)$env:PSModulePath"
 }
 else {

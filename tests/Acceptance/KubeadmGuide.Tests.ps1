@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # The steps of the kubeadm guide, one at a time. Each test depends on the tests before it.
 
 BeforeAll {

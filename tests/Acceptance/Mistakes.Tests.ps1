@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # The README's pipeline with the mistakes of a new user. The first error must name the cause, and its advice must lead to a healthy cluster.
 
 BeforeAll {

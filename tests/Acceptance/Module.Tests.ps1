@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # Tests that need no hosts: the module itself, its help, and errors that occur before any change.
 
 BeforeAll {

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # The contents of the package, and the checks of its third-party notices. No hosts are needed.
 
 BeforeAll {

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # The README's blocks as one script, and then the commands that a terminal shows for that cluster. Each test depends on those before it.
 
 BeforeAll {

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 <#
 .SYNOPSIS
 Installs the package into a temporary folder, imports it, and creates a CA and certificates. Needs no hosts.

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # These tests run with redirected output, like a script that writes a log. PowerShell still cuts the lines of a view at the window's width.
 
 Describe 'A view in redirected output' -Tag Core {

@@ -1,4 +1,4 @@
-#requires -Version 7.4
+#requires -Version 7.6
 # The packaged module in the Windows build of PowerShell, under Wine. Each test starts that PowerShell once, and checks its output here.
 # The tests run in order on one cluster. docs/platforms.md lists what Wine cannot test.
 

@@ -24,9 +24,6 @@ internal sealed class AdviceDetails : ErrorDetails
     {
         string message = MessageRenderer.ForConsole(Message, folder, LabelWidth);
         string action = MessageRenderer.ForConsole(_advice, folder, LabelWidth);
-
-        // PowerShell displays the recommended action only since version 7.5.
-        bool showsAction = typeof(PSObject).Assembly.GetName().Version >= new Version(7, 5);
-        return new(showsAction ? message : $"{message}\n{action}".TrimEnd()) { RecommendedAction = action };
+        return new(message) { RecommendedAction = action };
     }
 }

@@ -140,8 +140,7 @@ internal sealed class SshCommandProcess : IDisposable
 
         if (command.IgnoresInterrupt && OperatingSystem.IsWindows())
         {
-            // The property exists from .NET 10 (PowerShell 7.6) on. Before that, Ctrl+C ends the proxy.
-            typeof(ProcessStartInfo).GetProperty("CreateNewProcessGroup")?.SetValue(start, true);
+            start.CreateNewProcessGroup = true;
         }
         else if (command.IgnoresInterrupt)
         {
