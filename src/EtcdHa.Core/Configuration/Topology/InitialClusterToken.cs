@@ -16,7 +16,7 @@ internal static class InitialClusterToken
 
     /// <summary>Returns <c>etcd-cluster-</c> followed by 128 random bits in hex.</summary>
     public static string New(Func<int, byte[]> randomBytes)
-        => "etcd-cluster-" + Convert.ToHexString(randomBytes(RandomBytes)).ToLowerInvariant();
+        => "etcd-cluster-" + Convert.ToHexStringLower(randomBytes(RandomBytes));
 
     /// <summary>Checks whether a token has the form of a generated one. An operator's own token may be used for a rebuild again.</summary>
     public static bool IsRandom(string? token) => token?.Split('-') is ["etcd", "cluster", { Length: 2 * RandomBytes }];

@@ -32,7 +32,7 @@ internal sealed class CertificateDocument
         CommonName = CommonNameOf(certificate.SubjectName) is { } name ? TerminalText.Line(name) : null;
         IssuerName = certificate.IssuerName.RawData;
         Issuer = TerminalText.Line(certificate.IssuerName.Name);
-        SerialNumber = Convert.ToHexString(certificate.SerialNumberBytes.Span).ToLowerInvariant();
+        SerialNumber = Convert.ToHexStringLower(certificate.SerialNumberBytes.Span);
         NotBefore = new DateTimeOffset(certificate.NotBefore).ToUniversalTime();
         NotAfter = new DateTimeOffset(certificate.NotAfter).ToUniversalTime();
         UnknownCurve = KeyAlgorithms.CurveUnknownToGo(certificate.PublicKey);

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Documents.Pki;
 /// <summary>Computes SHA-256 hashes in lower-case hex, as <c>sha256sum</c> prints them.</summary>
 internal static class Sha256Sum
 {
-    public static string Of(ReadOnlySpan<byte> content) => Convert.ToHexString(SHA256.HashData(content)).ToLowerInvariant();
+    public static string Of(ReadOnlySpan<byte> content) => Convert.ToHexStringLower(SHA256.HashData(content));
 
     public static string Of(string text) => Of(Encoding.UTF8.GetBytes(text));
 }

@@ -40,7 +40,7 @@ internal static class SnapshotChecksum
                 : new(EtcdSnapshotFault.ChecksumMismatch, "the SHA-256 checksum does not match the file's content");
         }
 
-        return (Convert.ToHexString(hash.GetHashAndReset()).ToLowerInvariant(), finding);
+        return (Convert.ToHexStringLower(hash.GetHashAndReset()), finding);
     }
 
     // Opening the file for writing changes no data, but raises the transaction IDs in both meta pages. This method recomputes the checksum

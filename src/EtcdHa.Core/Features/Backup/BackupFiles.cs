@@ -238,7 +238,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
     private static string Sha256Of(string path)
     {
         using FileStream file = SnapshotFile.OpenRead(path);
-        return Convert.ToHexString(SHA256.HashData(file)).ToLowerInvariant();
+        return Convert.ToHexStringLower(SHA256.HashData(file));
     }
 
     // CMS encryption always makes a file longer, so a file that is not longer is incomplete.

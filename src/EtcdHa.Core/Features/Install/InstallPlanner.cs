@@ -208,5 +208,5 @@ internal sealed class InstallPlanner(ClusterContext context)
         Reason = step.Reason,
     };
 
-    private static string Sha256(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text))).ToLowerInvariant();
+    private static string Sha256(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 }

@@ -11,7 +11,7 @@ internal sealed record RunIdentity(string RunId, string Owner, int ProcessId, st
 {
     public static RunIdentity ForThisProcess(string command, DateTimeOffset now) => new(
         now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z-'", CultureInfo.InvariantCulture)
-            + Convert.ToHexString(RandomNumberGenerator.GetBytes(4)).ToLowerInvariant(),
+            + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4)),
         Sanitize($"{Environment.UserName}@{Environment.MachineName}"),
         Environment.ProcessId,
         Sanitize(command),

@@ -163,7 +163,7 @@ internal sealed class SshConfig(SshConfigQuery query)
         byte[] connection =
             Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{query.LocalHost}{HostName}{port}{userName}"));
 #pragma warning disable CA5350 // OpenSSH uses SHA-1 for %C. The hash only names a file and has no security role.
-        return Convert.ToHexString(SHA1.HashData(connection)).ToLowerInvariant();
+        return Convert.ToHexStringLower(SHA1.HashData(connection));
 #pragma warning restore CA5350
     }
 
