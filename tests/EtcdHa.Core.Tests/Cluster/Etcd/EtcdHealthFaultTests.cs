@@ -56,7 +56,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
     [Fact]
     public async Task A_peer_that_is_silent_after_the_TLS_handshake_is_reported_at_the_timeout()
     {
-        await using TestListener silent = Tls(acceptClient: true, StaySilentAsync);
+        await using TestListener silent = Tls(StaySilentAsync);
 
         EtcdEndpointHealth row = await TimeOutAsync(Endpoint(silent));
 
@@ -70,7 +70,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
     [InlineData(true, true)]
     public async Task Cancelling_ends_a_call_before_its_timeout(bool afterHandshake, bool listsMembers)
     {
-        await using TestListener silent = afterHandshake ? Tls(acceptClient: true, StaySilentAsync) : TestListener.Start(StaySilentAsync);
+        await using TestListener silent = afterHandshake ? Tls(StaySilentAsync) : TestListener.Start(StaySilentAsync);
         using var cancel = new CancellationTokenSource();
         Task call = listsMembers
             ? _client.ListMembersAsync(Endpoint(silent), _credentials, HangGuard.Never, cancel.Token)
@@ -133,7 +133,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
     [Fact]
     public async Task A_connection_closed_after_the_handshake_is_reported_as_a_possible_certificate_refusal()
     {
-        await using TestListener refusing = Tls(acceptClient: false, (_, _) => Task.CompletedTask);
+        await using TestListener refusing = ClosingAfterHandshake();
 
         EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(refusing), _credentials).Guarded();
 
@@ -144,7 +144,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
     [Fact]
     public async Task The_search_for_a_certificate_refusal_uses_the_same_clock_as_the_health_check()
     {
-        await using TestListener refusing = Tls(acceptClient: false, (_, _) => Task.CompletedTask);
+        await using TestListener refusing = ClosingAfterHandshake();
         EtcdEndpoint slow = new(new Uri("https://127.0.0.1:2379"), async (host, port, stop) =>
         {
             await Task.Delay(TimeSpan.FromSeconds(1.2), stop);
@@ -160,7 +160,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
     [Fact]
     public async Task A_server_without_HTTP2_is_reported()
     {
-        await using TestListener http1 = Tls(acceptClient: true, (_, _) => Task.CompletedTask, alpn: false);
+        await using TestListener http1 = Tls((_, _) => Task.CompletedTask, alpn: false);
 
         EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(http1), _credentials).Guarded();
 
@@ -171,7 +171,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
     [Fact]
     public async Task A_server_certificate_with_a_matching_common_name_but_no_SAN_is_rejected()
     {
-        await using TestListener nameless = Tls(acceptClient: true, (_, _) => Task.CompletedTask, hosts: null);
+        await using TestListener nameless = Tls((_, _) => Task.CompletedTask, hosts: null);
 
         EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(nameless, "localhost"), _credentials).Guarded();
 
@@ -233,12 +233,12 @@ public sealed class EtcdHealthFaultTests : IDisposable
         return await check.Guarded();
     }
 
-    private TestListener Tls(
-        bool acceptClient, Func<SslStream, CancellationToken, Task> serve, bool alpn = true) =>
-        Tls(acceptClient, serve, ["127.0.0.1"], alpn);
+    // SslStream sends an alert if it rejects a certificate. So this server accepts the certificate, and then disconnects.
+    private TestListener ClosingAfterHandshake() => Tls((_, _) => Task.CompletedTask);
 
-    private TestListener Tls(
-        bool acceptClient, Func<SslStream, CancellationToken, Task> serve, string[]? hosts, bool alpn = true)
+    private TestListener Tls(Func<SslStream, CancellationToken, Task> serve, bool alpn = true) => Tls(serve, ["127.0.0.1"], alpn);
+
+    private TestListener Tls(Func<SslStream, CancellationToken, Task> serve, string[]? hosts, bool alpn = true)
     {
         (string pem, string key) = _ca.Issue("localhost", hosts);
         return TestListener.Start(async (stream, stop) =>
@@ -251,7 +251,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
                     ServerCertificate = certificate,
                     ClientCertificateRequired = true,
                     ApplicationProtocols = alpn ? [SslApplicationProtocol.Http2] : [],
-                    RemoteCertificateValidationCallback = (_, _, _, _) => acceptClient,
+                    RemoteCertificateValidationCallback = (_, client, _, _) => client is not null,
                 },
                 stop);
             await serve(tls, stop);
