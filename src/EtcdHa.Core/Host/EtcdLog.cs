@@ -167,8 +167,9 @@ internal static partial class EtcdLog
     [GeneratedRegex("^(Running:|etcd Version:)")]
     private static partial Regex FirstLine();
 
-    // Source: mustDetectDowngrade in etcdserver. The second form is that of the JSON log.
-    [GeneratedRegex(@"is lower than determined cluster version(: |.* determined-cluster-version=)3\.(?<minor>[0-9]{1,3})")]
+    // Sources: mustDetectDowngrade in etcdserver, in the text log and in the JSON log; since 3.6, Validate in server/storage/schema.
+    [GeneratedRegex(@"is lower than determined cluster version(: |.* determined-cluster-version=)3\.(?<minor>[0-9]{1,3})"
+        + @"|version ""3\.(?<minor>[0-9]{1,3})\.0"" is not supported")]
     private static partial Regex NewerData();
 
     // Matches the error for flags that can be parsed but are invalid together (etcdmain/etcd.go).

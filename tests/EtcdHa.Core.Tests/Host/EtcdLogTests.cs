@@ -138,6 +138,7 @@ public sealed class EtcdLogTests
         """{"level":"fatal","msg":"invalid downgrade; server version is lower than determined cluster version","""
             + """ "current-server-version":"3.5.30","determined-cluster-version":"3.6.0"}""",
         6)]
+    [InlineData("""{"level":"fatal","msg":"discovery failed","error":"version \"3.7.0\" is not supported"}""", 7)]
     [InlineData("""{"level":"warn","msg":"slow request","key":"is lower than determined cluster version: 3.9"}""", null)]
     public void The_version_of_data_that_is_too_new_is_read_from_the_fatal_error(string line, int? minor)
         => Assert.Equal(minor, EtcdLog.RefusedDataMinor(Parse([line])));
