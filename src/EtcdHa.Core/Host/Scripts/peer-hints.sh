@@ -23,7 +23,9 @@ urls_in() { # LABEL FILE...
         | sort | uniq -c | sort -rn | head -n 32 | sed "s/^ *[0-9]* /$label|/"
 }
 # A raft snapshot has the members, but no Kubernetes objects. The log and the database also have whatever a Pod's author has written.
-urls_in member-url "$data"$neighbors/member*/snap/*.snap /etc/kubernetes/tmp/kubeadm-backup-etcd-*/etcd/member/snap/*.snap
+# Older kubeadm releases put their copy into a subfolder with the name of the data directory.
+urls_in member-url "$data"$neighbors/member*/snap/*.snap \
+    /etc/kubernetes/tmp/kubeadm-backup-etcd-*/member/snap/*.snap /etc/kubernetes/tmp/kubeadm-backup-etcd-*/*/member/snap/*.snap
 urls_in url "$data"$neighbors/member*/wal/*.wal "$data"$neighbors/member*/snap/db
 
 # The other API servers know all nodes. A load balancer may first choose this node's, which is down.

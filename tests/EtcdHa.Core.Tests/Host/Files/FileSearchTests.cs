@@ -93,6 +93,20 @@ public sealed class FileSearchTests
         Assert.Equal(peers.Split(' '), hints.Peers.Order());
     }
 
+    // kubeadm's CopyDir omits the folder's own name since 1.35.11, 1.36.7 and 1.37.3.
+    [Theory]
+    [InlineData("etcd/member")]
+    [InlineData("member")]
+    public async Task Peers_are_found_in_the_upgrade_backup_of_kubeadm(string folder)
+    {
+        await using TestHost host = await CreateAsync(
+            ($"/etc/kubernetes/tmp/kubeadm-backup-etcd-2027-01-08-09-00-00/{folder}/snap/1.snap", "https://10.0.0.7:2380\n", ":"));
+
+        PeerHints hints = await host.Session.QueryAsync(PeerHints.Query("/var/lib/etcd", 2380, readsData: true), Token);
+
+        Assert.Equal(["10.0.0.7"], hints.Named);
+    }
+
     [Fact]
     public async Task An_address_that_a_Pod_can_supply_is_probed_but_names_no_member()
     {
