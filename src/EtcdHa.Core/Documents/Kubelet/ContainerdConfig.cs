@@ -52,6 +52,16 @@ internal sealed record ContainerdConfig(
         };
     }
 
+    /// <summary>Returns this configuration with the values that <paramref name="file"/> sets.</summary>
+    public ContainerdConfig With(ContainerdConfig file) => this with
+    {
+        RuntimeType = file.RuntimeType ?? RuntimeType,
+        SystemdCgroup = file.SystemdCgroup ?? SystemdCgroup,
+        SandboxImage = file.SandboxImage ?? SandboxImage,
+        RegistryConfigPath = file.RegistryConfigPath ?? RegistryConfigPath,
+        InlineMirrors = file.InlineMirrors ?? InlineMirrors,
+    };
+
     private static string? Text(object? value) => value is string { Length: > 0 } text && !text.Any(char.IsControl) ? text : null;
 
     private static object? Find(object? table, params string[] path)

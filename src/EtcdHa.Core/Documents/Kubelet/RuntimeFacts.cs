@@ -9,6 +9,7 @@ internal static partial class RuntimeFacts
     private const string Cgroupfs = "cgroupfs";
     private static readonly Version WithNewRuntimes = new(1, 3);
     private static readonly Version Second = new(2, 0);
+    private static readonly Version WithConvertedDump = new(2, 0, 6);
 
     /// <summary>Returns the runtimes whose sockets exist, in the order in which the host reported them.</summary>
     /// <param name="facts">Lines in the format <c>name|value</c>. Other lines are ignored.</param>
@@ -46,6 +47,12 @@ internal static partial class RuntimeFacts
         if (config is null || !(values.Contains("containerd-config") || values.Contains("containerd-version")))
         {
             return new(EtcdContainerRuntime.Containerd, socket, null, version);
+        }
+
+        // These releases use the settings of a format 2 file, but dump the defaults (cmd/containerd/command/config.go).
+        if (written is { Version: 2 } && version >= Second && version < WithConvertedDump)
+        {
+            config = config.With(written);
         }
 
         // containerd 2.x ignores systemd_cgroup. In 1.x, it works only with the runtime type io.containerd.runtime.v1.linux, the default

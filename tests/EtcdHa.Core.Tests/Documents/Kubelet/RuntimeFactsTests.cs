@@ -82,6 +82,31 @@ public sealed class RuntimeFactsTests
     public void The_sandbox_image_is_read_from_the_key_that_containerd_uses(string config, string? image)
         => Assert.Equal(image, Containerd(config).SandboxImage);
 
+    // Source: cmd/containerd/command/config.go. Before 2.0.6, the dump converts nothing, and has the defaults of format 3.
+    [Theory]
+    [InlineData("2.0.0", "sandbox_image = 'own/pause:1'", "own/pause:1", "/own")]
+    [InlineData("2.0.5", "sandbox_image = 'own/pause:1'", "own/pause:1", "/own")]
+    [InlineData("2.0.5", "", "dumped/pause:2", "/own")]
+    [InlineData("2.0.6", "sandbox_image = 'own/pause:1'", "dumped/pause:2", "/dumped")]
+    public void The_settings_of_a_format_2_file_count_if_containerd_omits_them_from_its_dump(
+        string version, string setting, string image, string registry)
+    {
+        ObservedRuntime runtime = Assert.Single(RuntimeFacts.Read($"""
+            socket|containerd|/s
+            containerd-version|v{version}
+            containerd-config|version = 2
+            containerd-config|[plugins."io.containerd.grpc.v1.cri"]
+            containerd-config|registry.config_path = '/own'
+            containerd-config|{setting}
+            containerd-dump|version = 3
+            containerd-dump|[plugins.'io.containerd.cri.v1.images']
+            containerd-dump|pinned_images.sandbox = 'dumped/pause:2'
+            containerd-dump|registry.config_path = '/dumped'
+            """));
+
+        Assert.Equal((image, registry), (runtime.SandboxImage, runtime.RegistryConfigPath));
+    }
+
     [Fact]
     public void Every_runtime_is_read_with_socket_driver_and_version()
     {
