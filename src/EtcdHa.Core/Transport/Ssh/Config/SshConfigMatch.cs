@@ -24,7 +24,11 @@ internal sealed class SshConfigMatch(SshConfigQuery query, SshConfig config)
     /// </summary>
     public bool IsFinalPass { get; set; }
 
-    private string UserName => query.UserName ?? config.First("User")?.Text ?? query.LocalUser;
+    /// <summary>The login name according to the preceding lines.</summary>
+    public string UserName => query.UserName ?? config.First("User")?.Text ?? query.LocalUser;
+
+    /// <summary>The port according to the preceding lines.</summary>
+    public int Port => query.Port ?? config.Port ?? EtcdSshTarget.DefaultPort;
 
     /// <param name="outer">The block that has included the line's file.</param>
     /// <exception cref="FormatException">A pattern is empty.</exception>
@@ -124,8 +128,7 @@ internal sealed class SshConfigMatch(SshConfigQuery query, SshConfig config)
         "sessiontype" => criterion.Matches("exec"),
         "localnetwork" => IsOnNetwork(criterion.Argument),
         Exec when query.Commands is { } history
-            => new SshConfigCommands(config, query, UserName, query.Port ?? config.Port ?? EtcdSshTarget.DefaultPort)
-                .Matches(criterion.Argument, place, history),
+            => new SshConfigCommands(config, query, UserName, Port).Matches(criterion.Argument, place, history),
         _ => null,
     };
 

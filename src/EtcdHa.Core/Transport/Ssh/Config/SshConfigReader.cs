@@ -189,7 +189,11 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
 
         foreach (string argument in line.Arguments)
         {
-            string expanded = argument.StartsWith("~/", StringComparison.Ordinal) ? query.HomeDirectory + argument[1..] : argument;
+            if (ExpandInclude(argument, value) is not { } expanded)
+            {
+                continue;
+            }
+
             string pattern = Path.IsPathFullyQualified(expanded) ? expanded : Path.Combine(_folder, expanded);
             foreach (string path in files.Glob(pattern))
             {
@@ -202,6 +206,20 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
 
                 File(path, depth + 1, block);
             }
+        }
+    }
+
+    // Like ssh, skip a path with a variable that is not set.
+    private string? ExpandInclude(string path, SshConfigValue value)
+    {
+        try
+        {
+            return _config.ExpandPath(path, value, Matcher.UserName, Matcher.Port);
+        }
+        catch (EtcdSshConfigException e)
+        {
+            _config.Notices.Add(e.Message);
+            return null;
         }
     }
 }

@@ -91,6 +91,24 @@ public sealed class SshConfigReaderTests
         Assert.Equal("/home/me/late:1", config.First("User")?.Location);
     }
 
+    [Theory]
+    [InlineData("%d/team/alias")]
+    [InlineData("${TEAM}/%n")]
+    [InlineData("../team/%h")]
+    [InlineData("${UNSET}/alias ~/team/alias")]
+    public void The_path_of_an_Include_can_have_tokens_and_variables(string path)
+    {
+        FakeSshConfigFiles files = new()
+        {
+            [Main] = "Include " + path,
+            ["/home/me/team/alias"] = "HostName 10.0.0.6",
+            ["/home/me/.ssh/../team/alias"] = "HostName 10.0.0.6",
+        };
+        SshConfigQuery query = Query with { Variable = name => name == "TEAM" ? "/home/me/team" : null };
+
+        Assert.Equal("10.0.0.6", SshConfigReader.Read(Main, null, query, files).HostName);
+    }
+
     [Fact]
     public void A_recursive_Include_is_refused() =>
         Assert.Equal("SshConfigInvalid", Assert.Throws<EtcdSshConfigException>(() => Read("Include config config")).ErrorId);
