@@ -8,12 +8,12 @@ namespace EtcdHa.Core.Configuration.Releases;
 /// </summary>
 /// <remarks>The main source is kubeadm's constants.go, images.go and phases/etcd/local.go. The image tags come from minikube's
 /// constants_kubeadm_images.go, and for 1.13 to 1.15 from <c>kubeadm config images list</c>. 1.33.13, 1.34.9 and 1.35.6 come from running
-/// kubeadm. 1.37 comes from kubeadm's constants, the release notes and the image list of 1.37.1. 1.35.10, 1.36.6 and 1.37.2 come from
-/// kubeadm output that others have published. The tests include files from real kubeadm releases 1.17 to 1.36.</remarks>
+/// kubeadm. Later releases come from kubeadm's source at their tags in k3s-io/kubernetes. The tests include files from real kubeadm
+/// releases 1.17 to 1.36.</remarks>
 internal static class KubernetesReleases
 {
     /// <summary>When the table was last compared with its sources. CONTRIBUTING.md says how to update it.</summary>
-    public const string AsOf = "November 2026";
+    public const string AsOf = "2027-01-08";
 
     /// <summary>All known Kubernetes minor versions, oldest first.</summary>
     public static ImmutableArray<KubernetesRelease> All { get; } =
@@ -61,11 +61,12 @@ internal static class KubernetesReleases
             [(0, EtcdManifestShapes.V1_31), (12, EtcdManifestShapes.V1_32_12)]),
         Release(33, 13, 0, "3.10", [(0, "v1.12.0")], [(0, "3.5.21-0"), (6, "3.5.24-0")],
             [(0, EtcdManifestShapes.V1_31), (8, EtcdManifestShapes.V1_32_12)]),
-        Release(34, 10, 0, "3.10.1", [(0, "v1.12.1")], [(0, "3.6.4-0"), (2, "3.6.5-0")],
+        Release(34, 13, 0, "3.10.1", [(0, "v1.12.1")], [(0, "3.6.4-0"), (2, "3.6.5-0")],
             [(0, EtcdManifestShapes.V1_34), (4, EtcdManifestShapes.V1_34_4)]),
-        Release(35, 10, 0, "3.10.1", [(0, "v1.13.1")], [(0, "3.6.6-0")], [(0, EtcdManifestShapes.V1_34), (1, EtcdManifestShapes.V1_34_4)]),
-        Release(36, 6, 0, "3.10.2", [(0, "v1.14.2")], [(0, "3.6.8-0")], [(0, EtcdManifestShapes.V1_34_4)]),
-        Release(37, 2, 0, "3.10.2", [(0, "v1.14.6")], [(0, "3.7.0-0")], [(0, EtcdManifestShapes.V1_34_4)]) with { IsCompared = false },
+        Release(35, 12, 0, "3.10.1", [(0, "v1.13.1")], [(0, "3.6.6-0")], [(0, EtcdManifestShapes.V1_34), (1, EtcdManifestShapes.V1_34_4)]),
+        Release(36, 8, 0, "3.10.2", [(0, "v1.14.2")], [(0, "3.6.8-0")], [(0, EtcdManifestShapes.V1_34_4)]),
+        Release(37, 4, 0, "3.10.2", [(0, "v1.14.6")], [(0, "3.7.0-0")], [(0, EtcdManifestShapes.V1_34_4)]) with { IsCompared = false },
+        Release(38, 0, 0, "3.10.2", [(0, "v1.15.0")], [(0, "3.7.3-0")], [(0, EtcdManifestShapes.V1_34_4)]) with { IsCompared = false },
     ];
 
     /// <summary>The known Kubernetes minor versions as text for messages: <c>1.31, 1.32, …</c>.</summary>

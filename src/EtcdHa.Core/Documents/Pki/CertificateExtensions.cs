@@ -1,5 +1,6 @@
 using System.Formats.Asn1;
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 
 namespace EtcdHa.Core.Documents.Pki;
 
@@ -8,14 +9,14 @@ namespace EtcdHa.Core.Documents.Pki;
 /// </summary>
 internal static class CertificateExtensions
 {
-    /// <summary>
-    /// As in kubeadm, every certificate gets digitalSignature and keyEncipherment, even with an ECDSA key. A CA also gets keyCertSign, but
-    /// not cRLSign.
-    /// </summary>
-    public static void WriteKeyUsage(AsnWriter writer, bool isCa)
+    /// <summary>As in kubeadm, every certificate gets digitalSignature. A CA also gets keyCertSign, but not cRLSign.</summary>
+    public static void WriteKeyUsage(AsnWriter writer, bool isCa, bool hasKeyEncipherment)
     {
+        X509KeyUsageFlags usages = X509KeyUsageFlags.DigitalSignature
+            | (hasKeyEncipherment ? X509KeyUsageFlags.KeyEncipherment : 0)
+            | (isCa ? X509KeyUsageFlags.KeyCertSign : 0);
         AsnWriter value = new(AsnEncodingRules.DER);
-        value.WriteBitString(isCa ? [0xA4] : [0xA0], isCa ? 2 : 5);
+        value.WriteEncodedValue(new X509KeyUsageExtension(usages, critical: true).RawData);
         Write(writer, Oids.KeyUsage, critical: true, value);
     }
 

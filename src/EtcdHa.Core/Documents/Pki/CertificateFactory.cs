@@ -27,6 +27,7 @@ internal static class CertificateFactory
             NotAfter = now + validity,
             PublicKeyInfo = key.PublicKeyInfo,
             HasBasicConstraints = true,
+            HasKeyEncipherment = key.IsRsa || rules.EcdsaHasKeyEncipherment,
             SubjectKeyIdentifier = rules.SubjectKeyIdentifier is { } hash ? IdentifierOf(key.PublicKeyInfo, hash) : null,
         };
         return Issue(content, key, key);
@@ -65,6 +66,7 @@ internal static class CertificateFactory
             NotAfter = now + validity,
             PublicKeyInfo = key.PublicKeyInfo,
             HasBasicConstraints = rules.LeafHasBasicConstraints,
+            HasKeyEncipherment = key.IsRsa || rules.EcdsaHasKeyEncipherment,
             Issuer = ca.Certificate.SubjectName,
             AuthorityKeyIdentifier = ca.Certificate.SubjectKeyIdentifier,
         };

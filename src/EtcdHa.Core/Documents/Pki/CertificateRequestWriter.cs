@@ -24,7 +24,7 @@ internal static class CertificateRequestWriter
                 using (writer.PushSetOf())
                 using (writer.PushSequence())
                 {
-                    CertificateExtensions.WriteKeyUsage(writer, isCa: false);
+                    CertificateExtensions.WriteKeyUsage(writer, isCa: false, hasKeyEncipherment: true);
                     CertificateExtensions.WriteExtendedKeyUsage(writer, profile);
                     CertificateExtensions.WriteSubjectAlternativeName(writer, profile);
                 }

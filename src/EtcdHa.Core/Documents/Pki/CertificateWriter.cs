@@ -22,6 +22,8 @@ internal sealed class CertificateWriter
 
     public required bool HasBasicConstraints { get; init; }
 
+    public required bool HasKeyEncipherment { get; init; }
+
     /// <summary>The DER-encoded issuer name, or null for a self-signed certificate.</summary>
     public byte[]? Issuer { get; init; }
 
@@ -69,7 +71,7 @@ internal sealed class CertificateWriter
     // The order is that of Go's crypto/x509.
     private void WriteExtensions(AsnWriter writer, byte[] subject)
     {
-        CertificateExtensions.WriteKeyUsage(writer, IsCa);
+        CertificateExtensions.WriteKeyUsage(writer, IsCa, HasKeyEncipherment);
         CertificateExtensions.WriteExtendedKeyUsage(writer, Profile);
         if (HasBasicConstraints)
         {

@@ -62,6 +62,9 @@ internal sealed record KubeadmCertificateRules
     /// </summary>
     public required SubjectKeyIdentifierHash? SubjectKeyIdentifier { get; init; }
 
+    /// <summary>Whether an ECDSA certificate has the key usage keyEncipherment, as an RSA certificate has. False since 1.38.</summary>
+    public required bool EcdsaHasKeyEncipherment { get; init; }
+
     /// <summary>The rules were not verified against versions before 1.13.</summary>
     public static KubeadmCertificateRules Of(KubernetesVersion version) => new()
     {
@@ -72,6 +75,7 @@ internal sealed record KubeadmCertificateRules
         LeafBackdating = version.IsSince(31) ? ClockSkew : null,
         LeafHasBasicConstraints = version.IsSince(21),
         SansAreCanonical = version.IsSince(19),
+        EcdsaHasKeyEncipherment = !version.IsSince(38),
         SubjectKeyIdentifier = version.IsSince(35) ? SubjectKeyIdentifierHash.TruncatedSha256
             : version.IsSince(19) ? SubjectKeyIdentifierHash.Sha1
             : null,

@@ -25,6 +25,8 @@ internal sealed class PrivateKey : IDisposable
 
     public string AlgorithmName { get; }
 
+    public bool IsRsa => _key is RSA;
+
     /// <summary>The public key as a DER-encoded SubjectPublicKeyInfo.</summary>
     public byte[] PublicKeyInfo { get; }
 

@@ -29,7 +29,7 @@ namespace EtcdHa.Commands;
 /// commands that would write its manifest from the topology.</para>
 /// <para>If a member's host is down, the cmdlet assumes that it is configured like the others and warns. If the hosts need different SSH
 /// settings, write a topology that contains each host's settings, and pass the topology instead of a single host.</para>
-/// <para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The manifests can write etcd flags in any form,
+/// <para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.38. The manifests can write etcd flags in any form,
 /// such as --name=value or --name value. The cmdlet detects the Kubernetes version from the manifests.</para>
 /// <para>The topology describes the manifests as they are. Other URLs and certificate paths become extra arguments. Volumes, resources
 /// and the security context become patches. If someone else has configured the kubelet, the topology lists its files as unmanaged. The

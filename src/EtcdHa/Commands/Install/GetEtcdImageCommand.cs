@@ -15,7 +15,7 @@ namespace EtcdHa.Commands;
 /// </summary>
 /// <remarks>
 /// <para>By default, the cmdlet works offline. It looks up the image repository and tag in a built-in table. The table covers Kubernetes
-/// 1.13 to 1.37, including differences between patch versions. Use the returned image name to pull or mirror the image before the hosts
+/// 1.13 to 1.38, including differences between patch versions. Use the returned image name to pull or mirror the image before the hosts
 /// need it.</para>
 /// <para>With -From, the cmdlet runs kubeadm on the specified host instead of using the table. Use -From for a Kubernetes version that was
 /// released after this module. Then pass the returned image tag to New-EtcdTopology as -ImageTag.</para>

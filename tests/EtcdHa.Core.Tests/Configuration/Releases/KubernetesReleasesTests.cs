@@ -1,4 +1,5 @@
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Tests.Configuration.Topology;
 
@@ -18,8 +19,8 @@ public sealed class KubernetesReleasesTests
             select $"v1.{release.Minor}.{patch}"];
 
     [Fact]
-    public void Every_minor_from_1_13_to_1_37_has_one_row() =>
-        Assert.Equal(Enumerable.Range(13, 25), KubernetesReleases.All.Select(r => r.Minor));
+    public void Every_minor_from_1_13_to_1_38_has_one_row() =>
+        Assert.Equal(Enumerable.Range(13, 26), KubernetesReleases.All.Select(r => r.Minor));
 
     [Theory]
     [InlineData("v1.13.0", Gcr, "3.2.24")]
@@ -51,8 +52,18 @@ public sealed class KubernetesReleasesTests
     [InlineData("v1.36.6", Registry, "3.6.8-0")]
     [InlineData("v1.37.1", Registry, "3.7.0-0")]
     [InlineData("v1.37.2", Registry, "3.7.0-0")]
+    [InlineData("v1.38.0", Registry, "3.7.3-0")]
     public void The_default_image_matches_that_of_the_kubeadm_patch_release(string version, string repository, string tag) =>
         Assert.Equal($"{repository}/etcd:{tag}", EtcdImage.For(Samples.Guide(version)));
+
+    [Theory]
+    [InlineData("v1.34.13")]
+    [InlineData("v1.35.12")]
+    [InlineData("v1.36.8")]
+    [InlineData("v1.37.4")]
+    [InlineData("v1.38.0")]
+    public void The_newest_patch_releases_cause_no_warning(string version)
+        => Assert.Empty(TopologyRules.Validate(Samples.Guide(version) with { InitialClusterToken = "prod" }).Warnings);
 
     [Theory]
     [InlineData("v1.13.12", "")]
@@ -150,6 +161,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("v1.31.13", "v1.30.14", "3.5.15-0")]
     [InlineData("v1.34.9", "v1.33.0", "3.5.24-0")]
     [InlineData("v1.35.6", "v1.34.0", "3.6.6-0")]
+    [InlineData("v1.38.0", "v1.37.4", "3.7.3-0")]
     public void The_kubeadm_release_decides_the_etcd_version_of_the_previous_minor(string kubeadm, string kubernetes, string tag) =>
         Assert.Equal(tag, KubernetesReleases.EtcdTag(KubernetesVersion.Parse(kubernetes), KubernetesVersion.Parse(kubeadm)));
 
@@ -167,6 +179,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("v1.14.0", "kube-proxy:v1.14.0 pause:3.1 etcd:3.3.10 coredns:1.3.1")]
     [InlineData("v1.28.4", "kube-proxy:v1.28.4 pause:3.9 etcd:3.5.9-0 coredns:v1.10.1")]
     [InlineData("v1.29.0", "kube-proxy:v1.29.0 coredns:v1.11.1 pause:3.9 etcd:3.5.10-0")]
+    [InlineData("v1.38.0", "kube-proxy:v1.38.0 coredns:v1.15.0 pause:3.10.2 etcd:3.7.3-0")]
     public void Images_in_a_mirror_have_no_nested_paths(string version, string last) => Assert.Equal(
         last.Split(' ').Select(i => "mirror.example.com/k8s/" + i),
         KubeadmImages.All(Samples.Guide(version), "mirror.example.com/k8s").Skip(3).Select(i => i.Image));

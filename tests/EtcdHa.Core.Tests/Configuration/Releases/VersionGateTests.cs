@@ -8,9 +8,9 @@ namespace EtcdHa.Core.Tests.Configuration.Releases;
 public sealed class VersionGateTests
 {
     [Theory]
-    [InlineData("v1.36.3", "3.5.24-0", "--feature-gates", "v1.36.3 3.6.8-0 v1.35.10 3.5.24-0")]
-    [InlineData("v1.36.3", "3.5.99-custom", "--feature-gates", "v1.35.10 3.5.99-custom")]
-    [InlineData("v1.33.13", "3.7.0-0", "--experimental-initial-corrupt-check", "v1.34.10 3.7.0-0")]
+    [InlineData("v1.36.3", "3.5.24-0", "--feature-gates", "v1.36.3 3.6.8-0 v1.35.12 3.5.24-0")]
+    [InlineData("v1.36.3", "3.5.99-custom", "--feature-gates", "v1.35.12 3.5.99-custom")]
+    [InlineData("v1.33.13", "3.7.0-0", "--experimental-initial-corrupt-check", "v1.34.13 3.7.0-0")]
     [InlineData("v1.33.13", "3.4.23-0", "/livez", "v1.33.13 3.5.24-0 v1.30.14 3.4.23-0")]
     [InlineData("v1.31.0", "3.5.10-0", "/readyz", "v1.30.14 3.5.10-0")]
     [InlineData("v1.25.0", "3.4.3-0", "--experimental-watch-progress-notify-interval", "v1.24.17 3.4.3-0")]

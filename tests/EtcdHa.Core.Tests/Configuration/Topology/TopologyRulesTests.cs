@@ -190,7 +190,7 @@ public sealed class TopologyRulesTests
     [InlineData("stable-1", "KubernetesVersionInvalid")]
     [InlineData("v1.36.0-rc.1", "KubernetesVersionInvalid")]
     [InlineData("v1.036.0", "KubernetesVersionInvalid")]
-    [InlineData("v1.38.0", "KubernetesVersionUnsupported")]
+    [InlineData("v1.39.0", "KubernetesVersionUnsupported")]
     [InlineData("v1.12.10", "KubernetesVersionUnsupported")]
     [InlineData("v2.36.0", "KubernetesVersionUnsupported")]
     public void An_inexact_or_unsupported_Kubernetes_version_is_refused(string version, string errorId) =>

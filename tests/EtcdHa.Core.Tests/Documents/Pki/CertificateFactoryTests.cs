@@ -38,6 +38,23 @@ public class CertificateFactoryTests
     }
 
     [Theory]
+    [InlineData("v1.37.4", EtcdKeyAlgorithm.EcdsaP256, true)]
+    [InlineData("v1.38.0", EtcdKeyAlgorithm.EcdsaP256, false)]
+    [InlineData("v1.38.0", EtcdKeyAlgorithm.Rsa2048, true)]
+    public void Since_Kubernetes_1_38_only_RSA_certificates_allow_key_encipherment(string version, EtcdKeyAlgorithm algorithm, bool allows)
+    {
+        var rules = KubeadmCertificateRules.Of(Make.Topology() with { KubernetesVersion = version });
+        using PemWithKey ca = CertificateFactory.CreateCa(algorithm, Make.Now, Make.TenYears, rules);
+        using IssuingCa issuer = Make.Issuer(ca);
+        using PemWithKey leaf =
+            CertificateFactory.CreateLeaf(Make.Profile(KubeadmCertificates.ServerName), issuer, algorithm, Make.Now, Make.Year, rules);
+
+        X509KeyUsageFlags usage = X509KeyUsageFlags.DigitalSignature | (allows ? X509KeyUsageFlags.KeyEncipherment : 0);
+        Assert.Equal(usage, CertificateDocument.TryRead(leaf.Pem, out _)!.Extensions.KeyUsages);
+        Assert.Equal(usage | X509KeyUsageFlags.KeyCertSign, CertificateDocument.TryRead(ca.Pem, out _)!.Extensions.KeyUsages);
+    }
+
+    [Theory]
     [InlineData(nameof(SubjectKeyIdentifierHash.Sha1))]
     [InlineData(nameof(SubjectKeyIdentifierHash.TruncatedSha256))]
     public void The_CA_key_identifier_uses_the_requested_hash_and_is_repeated_in_the_leaf(string rule)
