@@ -141,12 +141,33 @@ public sealed class VersionGateTests
         Wording.Approve(EtcdAdvisories.Of(Samples.Guide(version) with { ImageTag = tag }));
 
     [Theory]
-    [InlineData("v1.37.1", "3.7.4-0")]
-    [InlineData("v1.36.3", "3.6.17-0")]
-    [InlineData("v1.33.13", "3.5.36-0")]
+    [InlineData("v1.37.1", "3.7.5-0")]
+    [InlineData("v1.36.3", "3.6.18-0")]
+    [InlineData("v1.33.13", "3.5.37-0")]
     [InlineData("v1.21.14", "3.4.38-0")]
     public void An_etcd_version_without_an_advisory_causes_no_warning(string version, string? tag) =>
         Assert.Empty(EtcdAdvisories.Of(Samples.Guide(version) with { ImageTag = tag }));
+
+    [Theory]
+    [InlineData("3.7.4", "3.7.5")]
+    [InlineData("3.6.17", "3.6.18")]
+    [InlineData("3.5.36", "3.5.37")]
+    public void The_releases_of_November_2026_have_only_the_advisory_about_defragmentation(string etcd, string fix)
+        => Wording.Mentions(Assert.Single(EtcdAdvisories.Of(Version.Parse(etcd))), "defragmentation", fix);
+
+    [Fact]
+    public void Every_advisory_names_a_release_that_has_no_advisory()
+    {
+        foreach (Version newest in EtcdAdvisories.Recommended)
+        {
+            foreach (int patch in Enumerable.Range(0, newest.Build))
+            {
+                string[] advisories = [.. EtcdAdvisories.Of(new Version(3, newest.Minor, patch))];
+                Assert.NotEmpty(advisories);
+                Assert.All(advisories, text => Wording.Mentions(text, $"Use {newest} or newer"));
+            }
+        }
+    }
 
     [Theory]
     [InlineData("tls-min-version", "3.4.24", false)]
