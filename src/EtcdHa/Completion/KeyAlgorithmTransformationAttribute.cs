@@ -30,6 +30,6 @@ public sealed class KeyAlgorithmTransformationAttribute : ArgumentTransformation
         }
 
         throw new ArgumentTransformationMetadataException(
-            $"'{text}' is not a key algorithm. Write one of {string.Join(", ", KeyAlgorithmNames.All)}.");
+            $"EtcdHa does not support the key algorithm '{text}'. Write one of {string.Join(", ", KeyAlgorithmNames.All)}.");
     }
 }

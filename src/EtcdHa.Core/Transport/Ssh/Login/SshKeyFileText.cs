@@ -30,6 +30,7 @@ internal static partial class SshKeyFileText
         static EtcdError? KeyTypeRefusal(string? keyType) => keyType switch
         {
             not null when keyType.StartsWith("sk-", StringComparison.Ordinal) => EtcdError.SshIdentityFileHardware,
+            not null when keyType.StartsWith("ssh-mldsa", StringComparison.Ordinal) => EtcdError.SshIdentityFileMLDsa,
             "ssh-dss" => EtcdError.SshIdentityFileDsa,
             _ => null,
         };

@@ -4,6 +4,7 @@ using EtcdHa.Core.Transport.Ssh.SshNet;
 using EtcdHa.Core.Transport.Ssh.Target;
 using Renci.SshNet;
 using Renci.SshNet.Common;
+using Renci.SshNet.Security;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
@@ -92,7 +93,14 @@ internal static class SshKeyFiles
     private static PrivateKeyFile Load(byte[] content, string? passphrase)
     {
         using MemoryStream stream = new(content, writable: false);
-        return new PrivateKeyFile(stream, passphrase);
+        PrivateKeyFile file = new(stream, passphrase);
+        if (file.Key is ED25519Key && Pkcs8Ed25519.Read(content, passphrase) is { } key)
+        {
+            file.Dispose();
+            return new PrivateKeyFile(key);
+        }
+
+        return file;
     }
 
     private static SshHostKey? ReadPublicKey(string path)
