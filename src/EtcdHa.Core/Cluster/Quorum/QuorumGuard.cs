@@ -299,6 +299,7 @@ internal sealed class QuorumGuard(
             await PeerCertificate.RequireValidAsync(session, topology, member, clock.GetUtcNow(), cancellationToken);
         }
 
+        await V2Store.RequireReadableLogAsync(pending, cancellationToken);
         bool needsKubelet = pending.Change.Item.Effect != ItemEffect.RestartsKubelet;
         var restart = new Disruption(EtcdQuorumAction.Restart, member) { NeedsKubelet = needsKubelet };
         (ClusterView view, EtcdQuorumReason reason) = _lost is { } lost

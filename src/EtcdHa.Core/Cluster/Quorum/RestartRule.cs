@@ -16,6 +16,11 @@ internal static class RestartRule
             return new(EtcdError.MemberIdentityConflict, hostName, member.Name, string.Join(", ", changes)) { Subject = member };
         }
 
+        if (ValueRefusal(ManifestDifference.CommandOf(manifest) ?? [], VersionOf(manifest)) is { } unsupported)
+        {
+            return unsupported;
+        }
+
         if (view is null || VersionOf(manifest) is not { } desired)
         {
             return null;
@@ -23,6 +28,23 @@ internal static class RestartRule
 
         bool keepsVersion = host.Manifest is not null && VersionOf(host.Manifest) == desired;
         return keepsVersion ? null : CheckVersion(hostName, member, desired, view);
+    }
+
+    /// <summary>
+    /// Refuses a value that this etcd version does not know. The topology's validation allows it, because a failed upgrade can have
+    /// recorded such a pair, and the topology must still open for the rollback.
+    /// </summary>
+    public static EtcdHostException? ValueRefusal(IEnumerable<string> arguments, Version? etcd)
+    {
+        foreach (string argument in arguments)
+        {
+            if (etcd is not null && EtcdFlags.FindValue(argument) is { } span && !span.Includes(etcd))
+            {
+                return new(EtcdError.ExtraArgValueUnsupported, argument, etcd, span);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Returns the etcd version of a manifest's image; null if the image has no version.</summary>

@@ -7,10 +7,30 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>The part of the <see cref="QuorumGuard"/> that keeps a member with v2 data from being upgraded to etcd 3.6.</summary>
+/// <summary>The part of the <see cref="QuorumGuard"/> that keeps a member from getting an etcd that fails on its v2 data.</summary>
 internal sealed class V2StoreGuard(
     QuorumGuard guard, DisruptionGate gate, EtcdTopology topology, ClusterHosts hosts, OperationSettings settings, OperationLog log)
 {
+    /// <exception cref="EtcdClusterException"><c>UpgradeCrashesOnLog</c>; the member was not stopped.</exception>
+    public async Task RequireReadableLogAsync(DisruptionPermit pending, CancellationToken cancellationToken)
+    {
+        if (pending is not { RestartsEtcd: true, Before.Manifest: { } old, Change.Item: FileItem item })
+        {
+            return;
+        }
+
+        Version? desired = RestartRule.VersionOf(Encoding.UTF8.GetString(item.Content.Span));
+        if (desired is null || !V2LogRule.Applies(RestartRule.VersionOf(old), desired))
+        {
+            return;
+        }
+
+        if (await V2LogRule.ReplaysAsync(hosts, topology, pending.Member, cancellationToken))
+        {
+            throw V2LogRule.Refusal(desired, pending.Member);
+        }
+    }
+
     /// <summary>
     /// Checks a member for v2 data before an upgrade to etcd 3.6, which would not start with it. The member is stopped for the check, and
     /// then started with its new manifest.

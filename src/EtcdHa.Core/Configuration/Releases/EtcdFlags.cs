@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Configuration.Releases;
 
 /// <summary>
 /// The etcd versions that support each command line flag. An unsupported flag makes etcd exit with "flag provided but not defined". Source:
-/// the flags defined in server/etcdmain/config.go and server/embed/config.go at every release tag of etcd-io/etcd from v3.2.0 to v3.7.1.
+/// the flags defined in server/etcdmain/config.go and server/embed/config.go at every release tag of etcd-io/etcd from v3.2.0 to v3.7.5.
 /// </summary>
 internal static class EtcdFlags
 {
@@ -81,12 +81,22 @@ internal static class EtcdFlags
         .. Rows("3.6.0", "3.7.0", "experimental-warning-unary-request-duration"),
     ]).ToFrozenDictionary(StringComparer.Ordinal);
 
+    // Values that are newer than their flag. Source: server/config/v2_deprecation.go.
+    private static readonly Dictionary<string, EtcdVersionSpan> Values = new(StringComparer.Ordinal)
+    {
+        [EtcdUpgrade.V2StoreWaiver] = EtcdVersionSpan.Of("3.5.32 3.6.13", null),
+    };
+
     /// <summary>The etcd flags that the newest known etcd version still supports, each with the etcd version that added it.</summary>
     public static IEnumerable<(string Name, Version Since)> Current { get; } =
         [.. Spans.Where(s => s.Value.RemovedIn is null).OrderBy(s => s.Key, StringComparer.Ordinal).Select(s => (s.Key, s.Value.Since[0]))];
 
     /// <summary>Returns the etcd versions that support a flag, or null if the flag is unknown.</summary>
     public static EtcdVersionSpan? Find(string flag) => Spans.GetValueOrDefault(flag);
+
+    /// <summary>Returns the etcd versions that accept an argument's value, or null if the flag's versions all do.</summary>
+    /// <param name="argument">As on the command line: <c>--name=value</c>.</param>
+    public static EtcdVersionSpan? FindValue(string argument) => Values.GetValueOrDefault(argument);
 
     private static IEnumerable<KeyValuePair<string, EtcdVersionSpan>> Rows(string since, string? removedIn, string flags)
     {

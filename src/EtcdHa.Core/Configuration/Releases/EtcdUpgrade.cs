@@ -24,6 +24,12 @@ internal static class EtcdUpgrade
     /// <summary>The first etcd version whose etcdutl can check the data for keys written through the etcd v2 API.</summary>
     public static readonly Version FirstWithV2StoreCheck = new(3, 5, 18);
 
+    /// <summary>
+    /// The releases that panic when they replay a v2 request, which etcd 3.5 logs at each start (etcd-io/etcd#22804). A member replays its
+    /// log from the last Raft snapshot, which an upgrade does not force.
+    /// </summary>
+    public static readonly EtcdVersionSpan CrashesOnV2Log = EtcdVersionSpan.Of("3.7.0", "3.7.4");
+
     // The oldest release that can be upgraded to each minor version (6 means 3.6). Source: etcd.io/docs, upgrade_3_6 and upgrade_3_7.
     private static readonly ImmutableDictionary<int, Version> Before = ImmutableDictionary.CreateRange(
     [
@@ -48,6 +54,11 @@ internal static class EtcdUpgrade
             {
                 Version? installed = KubernetesReleases.NewestEtcd(needed.Minor);
                 at = installed > needed ? installed : needed;
+                if (CrashesOnV2Log.Includes(at))
+                {
+                    at = CrashesOnV2Log.RemovedIn!;
+                }
+
                 path.Add(at);
             }
         }

@@ -27,7 +27,11 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         string[][] images = await Task.WhenAll(Now.Members.Select(m => MissingImagesAsync(hosts, m, cancellationToken)));
         IReadOnlyList<CheckResult>?[] disks = await Task.WhenAll(
             Now.Members.Select(m => hosts.QueryIfReachableAsync(m, DiskSpace(m), cancellationToken)));
-        return [.. Evaluate(), .. await CheckWithEtcdAsync(health, cancellationToken), CheckImages(images), CheckDisks(disks)];
+        return
+        [
+            .. Evaluate(), .. await CheckLogsAsync(hosts, cancellationToken), .. await CheckWithEtcdAsync(health, cancellationToken),
+            CheckImages(images), CheckDisks(disks),
+        ];
     }
 
     /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
@@ -46,7 +50,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         yield return Row(
             UpgradeCheckKind.Version, Versions(view),
             Running(view).Select(m => m.Version).Distinct().Count() > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
-        yield return DowngradeRefusal(version) ?? Row(
+        yield return DowngradeRefusal(version) ?? CrashRefusal(version) ?? Row(
             UpgradeCheckKind.UpgradePath, upgrade.Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return CheckArguments();
         if (Now.ImageDigest is not null && desired.ImageDigest is null)
@@ -144,6 +148,27 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
             => Row(UpgradeCheckKind.UpgradePath, finding, EtcdCheckSeverity.Error, remedy);
     }
 
+    // The upgrade itself may start a member on etcd 3.5, which logs a v2 request for all members. So today's logs do not decide.
+    private UpgradeCheck? CrashRefusal(Version version)
+    {
+        bool wouldCrash = _oldest?.Minor <= EtcdUpgrade.LastWithV2Store && V2LogRule.Applies(_oldest, version);
+        return wouldCrash ? Row(UpgradeCheckKind.UpgradePath, V2LogRule.Refusal(version, Now.Members)) : null;
+    }
+
+    // The cluster may have left etcd 3.5 in an earlier run.
+    private async Task<IReadOnlyList<UpgradeCheck>> CheckLogsAsync(ClusterHosts hosts, CancellationToken cancellationToken)
+    {
+        if (VersionOf(desired) is not { } version || CrashRefusal(version) is not null)
+        {
+            return [];
+        }
+
+        EtcdMember[] changed = [.. Running(view).Where(m => V2LogRule.Applies(m.Version, version)).Select(m => m.Member)];
+        bool[] replays = await Task.WhenAll(changed.Select(member => V2LogRule.ReplaysAsync(hosts, Now, member, cancellationToken)));
+        EtcdMember[] crashing = [.. changed.Where((_, index) => replays[index])];
+        return crashing.Length == 0 ? [] : [Row(UpgradeCheckKind.UpgradePath, V2LogRule.Refusal(version, crashing))];
+    }
+
     private async Task<IReadOnlyList<UpgradeCheck>> CheckWithEtcdAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
     {
         int[] minors = [.. Running(view).Select(m => m.Version).Concat(Hops.Select(VersionOf).OfType<Version>()).Select(v => v.Minor)];
@@ -185,7 +210,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
             }
             catch (EtcdClusterException e)
             {
-                return Row(kind, e.Message, EtcdCheckSeverity.Error, e.Advice.WithoutCommands);
+                return Row(kind, e);
             }
         }
     }
@@ -194,27 +219,29 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
     {
         string[] renamed =
         [
-            .. upgrade.Steps.Select(s => (Old: Arguments(s.Before), New: Arguments(s.Hop))).Where(s => s.Old.Except(s.New).Any())
-                .Select(s => $"--{string.Join(", --", s.Old.Except(s.New))} becomes --{string.Join(", --", s.New.Except(s.Old))}"),
+            .. upgrade.Steps.Select(s => (Old: UpgradePath.Arguments(s.Before), New: UpgradePath.Arguments(s.Hop)))
+                .Where(s => s.Old.Except(s.New).Any())
+                .Select(s => $"{string.Join(", ", s.Old.Except(s.New))} becomes {string.Join(", ", s.New.Except(s.Old))}"),
         ];
         try
         {
             foreach (EtcdTopology hop in Hops)
             {
                 TopologyRules.Validate(hop);
+                if (RestartRule.ValueRefusal(UpgradePath.Arguments(hop), VersionOf(hop)) is { } refusal)
+                {
+                    return Row(UpgradeCheckKind.Arguments, refusal);
+                }
             }
         }
         catch (EtcdTopologyException e)
         {
-            return Row(UpgradeCheckKind.Arguments, e.Message, EtcdCheckSeverity.Error, e.Advice.WithoutCommands);
+            return Row(UpgradeCheckKind.Arguments, e);
         }
 
         return renamed.Length == 0 ? Row(UpgradeCheckKind.Arguments, "the new etcd supports all extra arguments")
             : Row(UpgradeCheckKind.Arguments, string.Join("; ", renamed), EtcdCheckSeverity.Information);
     }
-
-    private static IEnumerable<EtcdNameValue> Arguments(EtcdTopology topology)
-        => topology.ExtraArgs.Concat(topology.Members.SelectMany(m => m.ExtraArgs));
 
     // Returns only an empty string if the host is unreachable.
     private async Task<string[]> MissingImagesAsync(ClusterHosts hosts, EtcdMember member, CancellationToken cancellationToken)
@@ -279,6 +306,9 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
                 UpgradeCheckKind.DiskSpace, string.Join("; ", found.Select(f => $"{f.Member}: {f.Result.Finding}")),
                 found.Max(f => f.Result.Severity), found.MaxBy(f => f.Result.Severity).Result.Remedy.WithoutCommands);
     }
+
+    private static UpgradeCheck Row(UpgradeCheckKind check, EtcdHaException error)
+        => Row(check, error.Message, EtcdCheckSeverity.Error, error.Advice.WithoutCommands);
 
     private static UpgradeCheck Row(
         UpgradeCheckKind check, string finding, EtcdCheckSeverity severity = EtcdCheckSeverity.Passed, string remedy = "")

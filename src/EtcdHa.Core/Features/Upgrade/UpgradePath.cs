@@ -38,10 +38,11 @@ internal static partial class UpgradePath
         // intermediate version, as in a resumed upgrade or a rollback.
         List<EtcdTopology> hops = [];
         EtcdTopology at = now;
+        Version[] minimums = [.. running, .. Arguments(now).SelectMany(argument => EtcdFlags.FindValue(argument)?.Since ?? [])];
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
         {
-            // Use the default patch release of an intermediate minor version, unless that would downgrade a member that runs a newer one.
-            string tag = next == version ? last : TagLike(now, $"{running.Where(v => v.Minor == next.Minor).Append(next).Max()}");
+            // Use the default patch release of an intermediate minor version, unless a member runs a newer one or an argument needs it.
+            string tag = next == version ? last : TagLike(now, $"{minimums.Where(v => v.Minor == next.Minor).Append(next).Max()}");
             if (at.KubernetesVersion != desired.KubernetesVersion && VersionGate.Conflict(at with { ImageTag = tag }) is not null)
             {
                 at = WithKubernetesVersion(at, desired);
@@ -57,6 +58,10 @@ internal static partial class UpgradePath
 
         return at.KubernetesVersion == desired.KubernetesVersion ? hops : [.. hops, WithKubernetesVersion(at, desired)];
     }
+
+    /// <summary>The extra arguments of all members, as on the command line.</summary>
+    public static IEnumerable<string> Arguments(EtcdTopology topology)
+        => topology.ExtraArgs.Concat(topology.Members.SelectMany(m => m.ExtraArgs)).Select(argument => $"--{argument}");
 
     private static EtcdTopology WithKubernetesVersion(EtcdTopology at, EtcdTopology desired)
         => WithTag(at with { KubernetesVersion = desired.KubernetesVersion }, EtcdImage.TagOf(at));

@@ -146,6 +146,46 @@ public sealed class QuorumGuardTests
         Assert.Empty(_warnings);
     }
 
+    // The texts are those in the files of etcd 3.5.30 and 3.6.8.
+    [Theory]
+    [InlineData("3.7.3-0", true, null, true)]
+    [InlineData("3.7.3-0", true, "3.5.0", true)]
+    [InlineData("3.7.3-0", true, "3.6.0", false)]
+    [InlineData("3.7.3-0", false, null, false)]
+    [InlineData("3.7.4-0", true, null, false)]
+    public async Task A_member_that_would_replay_a_v2_request_does_not_get_a_release_that_crashes_on_it(
+        string tag, bool hasRequest, string? snapshotVersion, bool isRefused)
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        EtcdTopology topology = cluster.Topology with { KubernetesVersion = "v1.34.10", ImageTag = "3.6.11-0" };
+        cluster.Host.Write(MemberItems.ManifestPath, EtcdManifest.Write(topology, cluster.Member), "600");
+        string log = hasRequest ? "\0PUT\u001a&/0/members/8e9e05c52164694d/attributes\0" : "\0";
+        cluster.Host.Write($"{topology.DataDir}/member/wal/1.wal", log);
+        if (snapshotVersion is not null)
+        {
+            WriteSnapshot(1, "3.5.0");
+            WriteSnapshot(2, snapshotVersion);
+        }
+
+        QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { Leader = "infra1" });
+        byte[] manifest = Encoding.UTF8.GetBytes(EtcdManifest.Write(topology with { ImageTag = tag }, cluster.Member));
+        var item = new FileItem(MemberItems.ManifestPath, manifest, HostItem.RootOwner, MemberItems.PrivateFileMode, "/etc/kubernetes")
+        {
+            Effect = ItemEffect.RestartsEtcd,
+        };
+        var change = new ItemChange(item, item.Path, null, EtcdChange.Updated, "content differs") { Difference = ItemDifference.Content };
+        var permit = new DisruptionPermit(cluster.Member, await quorumGuard.ObserveHostAsync(cluster.Member, Token), change);
+
+        Exception? error = await Record.ExceptionAsync(() => quorumGuard.BeginDisruptionAsync(permit, Token));
+
+        Assert.Equal(isRefused ? "UpgradeCrashesOnLog" : null, (error as EtcdHaException)?.ErrorId ?? error?.Message);
+
+        void WriteSnapshot(int index, string version) => cluster.Host.Write(
+            $"{topology.DataDir}/member/snap/0000000000000002-{index:x16}.snap",
+            $$"""{"Path":"/0/version","CreatedIndex":3,"ExpireTime":"0001-01-01T00:00:00Z","Value":"{{version}}","Children":null}""");
+    }
+
     // The messages are those of etcdutl 3.5.32. The check runs while the manifest is moved aside.
     [Theory]
     [InlineData("3.5.32-0", "detected custom content in v2store", "3.5.32-0")]

@@ -183,7 +183,7 @@ public sealed partial class QuorumRuleTests
     [InlineData("3.6.11 3.7.0 3.7.0", null, "3.7.0", null)]
     [InlineData("3.5.24 3.5.24 3.5.24", null, "3.7.0", "3.5.32, then 3.6.11, then 3.7.0")]
     [InlineData("3.4.23 3.4.23 3.4.23", null, "3.5.30", null)]
-    [InlineData("3.4.23 3.4.23 3.4.23", null, "3.8.0", "3.5.32, then 3.6.11, then 3.7.0, then 3.8.0")]
+    [InlineData("3.4.23 3.4.23 3.4.23", null, "3.8.0", "3.5.32, then 3.6.11, then 3.7.4, then 3.8.0")]
     [InlineData("3.5.30 3.5.30 3.5.30", null, "3.5.16", null)]
 
     // A restart with a changed argument, in a cluster that someone else has partly upgraded.

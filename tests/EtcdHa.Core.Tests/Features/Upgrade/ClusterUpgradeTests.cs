@@ -37,6 +37,59 @@ public sealed class ClusterUpgradeTests
         Assert.Contains("--debug", row.Finding, StringComparison.Ordinal);
     }
 
+    // etcd-io/etcd#22804
+    [Theory]
+    [InlineData(null, "v1.37.4", true)]
+    [InlineData(null, "v1.38.0", true)]
+    [InlineData("3.7.3", null, true)]
+    [InlineData("3.7.4", "v1.38.0", false)]
+    [InlineData("3.6.18", null, false)]
+    public void An_upgrade_from_etcd_3_5_to_a_release_that_crashes_on_its_log_is_refused(string? etcd, string? kubernetes, bool isRefused)
+    {
+        var update = new ClusterUpgrade(View("3.5.32", "3.6.11", "3.6.11"), UpgradePath.Desired(Topology, etcd, kubernetes), "/staging");
+
+        UpgradeCheck path = Row(update, UpgradeCheckKind.UpgradePath);
+
+        Assert.Equal(isRefused, path.Severity == EtcdCheckSeverity.Error);
+        Assert.Equal(isRefused, path.Remedy.Contains("-EtcdVersion 3.7.5", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void An_upgrade_never_passes_through_a_release_that_crashes_on_the_log_of_etcd_3_5()
+    {
+        var update = new ClusterUpgrade(View("3.5.32", "3.5.32", "3.5.32"), UpgradePath.Desired(Topology, "3.8.0", null), "/staging");
+
+        Assert.Equal(["3.6.11-0", "3.7.4-0", "3.8.0-0"], update.Hops.Select(hop => hop.ImageTag));
+    }
+
+    [Theory]
+    [InlineData("3.5.30", true)]
+    [InlineData("3.5.33", false)]
+    [InlineData("3.6.11", true)]
+    [InlineData("3.6.13", false)]
+    public void With_the_v2_check_skipped_a_release_that_cannot_skip_it_is_refused(string etcd, bool isRefused)
+    {
+        EtcdTopology old = Topology with { ExtraArgs = [new("v2-deprecation=write-only-skip-check")] };
+        EtcdTopology desired = UpgradePath.Desired(old, etcd, null);
+        ClusterView view = View(old, "3.5.32", "3.5.32", "3.5.32");
+        EtcdMember member = old.Members[0];
+
+        EtcdHostException? restart = RestartRule.Refusal("host", member, EtcdManifest.Write(desired, member), view.Hosts[member.Name], view);
+
+        Assert.Equal(isRefused ? "ExtraArgValueUnsupported" : null, restart?.ErrorId);
+        Assert.Equal(isRefused, Row(new(view, desired, "/staging"), UpgradeCheckKind.Arguments).Severity == EtcdCheckSeverity.Error);
+    }
+
+    [Fact]
+    public void With_the_v2_check_skipped_an_upgrade_passes_through_a_release_that_can_skip_it()
+    {
+        EtcdTopology old = Topology with { ExtraArgs = [new("v2-deprecation=write-only-skip-check")] };
+        var update = new ClusterUpgrade(View(old, "3.5.32", "3.5.32", "3.5.32"), UpgradePath.Desired(old, "3.7.5", null), "/staging");
+
+        Assert.Equal(["3.6.13-0", "3.7.5-0"], update.Hops.Select(hop => hop.ImageTag));
+        Assert.DoesNotContain(update.Checks.Evaluate(), c => c.Severity == EtcdCheckSeverity.Error);
+    }
+
     [Fact]
     public void The_previous_minor_version_is_refused_once_no_member_runs_it()
     {
