@@ -183,6 +183,7 @@ $tiers = @{
 
     Approve = [ordered] @{
         casebook = @{ Project = "tests/$core"; Jobs = { New-XunitJob casebook $core '-class', '*.CasebookTests' } }
+        surface  = @{ Project = "tests/$cmdlets"; Jobs = { New-XunitJob surface $cmdlets '-class', '*.PublicSurfaceTests' } }
         messages = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob messages '-trait-', 'tier=soak'; & $slowIntegration } }
         kubeadm  = @{ Needs = 'tools'; Jobs = { New-XunitJob kubeadm $core '-class', '*.RealKubeadmTests' } }
         runbooks = @{ Needs = 'lab', 'tools', 'real', 's3', 'pester'; Jobs = { New-SoakJob runbooks } }
