@@ -1,0 +1,35 @@
+apiVersion: "kubeadm.k8s.io/v1beta4"
+kind: InitConfiguration
+nodeRegistration:
+    name: infra1
+localAPIEndpoint:
+    advertiseAddress: 10.0.0.7
+---
+apiVersion: "kubeadm.k8s.io/v1beta4"
+kind: ClusterConfiguration
+kubernetesVersion: v1.33.13
+encryptionAlgorithm: ECDSA-P256
+etcd:
+    local:
+        imageTag: 3.5.16-0
+        serverCertSANs:
+        - "10.0.0.7"
+        peerCertSANs:
+        - "10.0.0.7"
+        extraArgs:
+        - name: initial-cluster
+          value: infra0=https://10.0.0.6:2380,infra1=https://10.0.0.7:2380,infra2=https://10.0.0.8:2380
+        - name: initial-cluster-state
+          value: new
+        - name: initial-cluster-token
+          value: etcd-cluster-7981e0a972082403fda6ab85fdced42f
+        - name: name
+          value: infra1
+        - name: listen-peer-urls
+          value: https://10.0.0.7:2380
+        - name: listen-client-urls
+          value: https://10.0.0.7:2379
+        - name: advertise-client-urls
+          value: https://10.0.0.7:2379
+        - name: initial-advertise-peer-urls
+          value: https://10.0.0.7:2380
