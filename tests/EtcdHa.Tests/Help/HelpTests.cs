@@ -191,9 +191,11 @@ public sealed partial class HelpTests : IDisposable
     public void The_documents_name_only_cmdlets_and_topics_that_exist()
     {
         string[] known = [.. Cmdlets().Select(cmdlet => cmdlet.Name), .. Docs.Topics.Select(page => page.Topic!)];
+
+        // The changelog must name the cmdlets and topics that were removed.
         string[] files =
         [
-            .. Directory.EnumerateFiles(BuiltModule.Root, "*.md"),
+            .. Directory.EnumerateFiles(BuiltModule.Root, "*.md").Where(file => Path.GetFileName(file) != "CHANGELOG.md"),
             .. Directory.EnumerateFiles(Path.Combine(BuiltModule.Root, "docs"), "*.md", SearchOption.AllDirectories),
         ];
 
