@@ -1,8 +1,6 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
@@ -33,15 +31,6 @@ internal sealed partial class BackupFiles(string snapshotPath)
 
     // No cluster reaches this revision in centuries. A restore starts above every backup's revision, so a larger one could overflow.
     private const long MaxRevision = 1L << 56;
-
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        WriteIndented = true,
-        IgnoreReadOnlyProperties = true,
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        Converters = { new JsonStringEnumConverter(), new UntrustedText() },
-    };
 
     /// <summary>The path of the snapshot without compression and encryption.</summary>
     public string SnapshotPath { get; } = SnapshotEnding().Replace(snapshotPath, SnapshotExtension);
@@ -233,7 +222,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
     public static void Delete(string leftover) => Guard(leftover, DeleteFolder);
 
     private static void WriteRecord(string folder, EtcdBackup backup)
-        => new StagingFiles(folder).WriteText(RecordIn(folder), JsonSerializer.Serialize(backup, Json) + "\n");
+        => new StagingFiles(folder).WriteText(RecordIn(folder), JsonSerializer.Serialize(backup, BackupJson.Json) + "\n");
 
     private static string Sha256Of(string path)
     {
@@ -273,27 +262,12 @@ internal sealed partial class BackupFiles(string snapshotPath)
     [GeneratedRegex(@"\.db(\.gz|\.zst|\.zip)?(\.cms)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex SnapshotEnding();
 
-    // The serializer accepts null for every property and every item.
-    private static bool HasAllValues([NotNullWhen(true)] EtcdBackup? backup)
-    {
-        if (backup is not { Cluster: not null, Source: not null, Snapshot: { Sha256: not null } snapshot })
-        {
-            return false;
-        }
-
-        IEnumerable<object?>?[] lists = [backup.Images, snapshot.Findings, snapshot.Members, snapshot.RemovedMembers, snapshot.Alarms];
-        return lists.All(HasAllItems) && snapshot.Members.All(
-            member => member is { Id: not null, Name: not null } && HasAllItems(member.PeerUrls) && HasAllItems(member.ClientUrls));
-
-        static bool HasAllItems(IEnumerable<object?>? list) => list is not null && list.All(item => item is not null);
-    }
-
     private EtcdBackup? ReadRecord()
     {
         try
         {
-            EtcdBackup? backup = ReadText(RecordIn(Folder)) is { } json ? JsonSerializer.Deserialize<EtcdBackup>(json, Json) : null;
-            return HasAllValues(backup) ? backup : null;
+            EtcdBackup? backup = ReadText(RecordIn(Folder)) is { } json ? JsonSerializer.Deserialize<EtcdBackup>(json, BackupJson.Json) : null;
+            return BackupJson.HasAllValues(backup) ? backup : null;
         }
         catch (JsonException)
         {
@@ -330,13 +304,5 @@ internal sealed partial class BackupFiles(string snapshotPath)
         {
             return null;
         }
-    }
-
-    private sealed class UntrustedText : JsonConverter<string>
-    {
-        public override string Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
-            => TerminalText.Line(reader.GetString()!, maxLength: int.MaxValue);
-
-        public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
     }
 }
