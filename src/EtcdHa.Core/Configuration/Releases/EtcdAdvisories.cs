@@ -15,7 +15,8 @@ internal static class EtcdAdvisories
     private const string UnsyncedRename = "can lose committed writes if its host loses power soon after a defragmentation";
     private const string PowerCut = "can fail to start if its host loses power just after it has received a snapshot from the leader";
     private const string NewCluster = "can be unable to start after --force-new-cluster";
-    private const string Handshakes = "allows a denial of service: anyone who can reach its ports can keep TLS handshakes open indefinitely";
+    private const string Handshakes =
+        "allows a denial of service: anyone who can reach its ports can keep TLS handshakes open indefinitely";
 
     private static readonly (Version From, Version Before, string Problem, string Source)[] All =
     [

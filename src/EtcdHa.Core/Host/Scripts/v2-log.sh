@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154
-# Prints a line if the member with the data directory $data and the log directory $wal may replay a v2 request of etcd 3.5 at its next start.
+# Prints a line if a member may replay a v2 request of etcd 3.5 at its next start. Needs its directories, $data and $wal.
 
 # The names start with the term and the index, so the last snapshot is the newest.
 for snapshot in "$data"/member/snap/*.snap; do :; done

@@ -73,8 +73,9 @@ public sealed class ClusterUpgradeTests
         EtcdTopology desired = UpgradePath.Desired(old, etcd, null);
         ClusterView view = View(old, "3.5.32", "3.5.32", "3.5.32");
         EtcdMember member = old.Members[0];
+        string manifest = EtcdManifest.Write(desired, member);
 
-        EtcdHostException? restart = RestartRule.Refusal("host", member, EtcdManifest.Write(desired, member), view.Hosts[member.Name], view);
+        EtcdHostException? restart = RestartRule.Refusal("host", member, manifest, view.Hosts[member.Name], view);
 
         Assert.Equal(isRefused ? "ExtraArgValueUnsupported" : null, restart?.ErrorId);
         Assert.Equal(isRefused, Row(new(view, desired, "/staging"), UpgradeCheckKind.Arguments).Severity == EtcdCheckSeverity.Error);
