@@ -265,6 +265,7 @@ internal sealed class StagingFolder
             removed.AddRange(Files.Delete(DowngradePath));
             removed.AddRange(Files.Delete(RecordPath));
             removed.AddRange(Files.Delete(LostHostsPath));
+            removed.AddRange(Files.Delete(RestoreSourcePath));
             removed.AddRange(Files.Delete(Join(Path, WorkstationJournal.FileName)));
             removed.AddRange(Snapshots.Remove());
             removed.AddRange(Files.DeleteGitIgnore());

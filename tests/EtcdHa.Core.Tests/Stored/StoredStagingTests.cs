@@ -15,6 +15,19 @@ public sealed class StoredStagingTests
     public Task A_stored_staging_folder_is_read_with_all_its_values(string example)
         => StoredExample.RequireCompleteAsync(example, ReadAsync);
 
+    [Fact]
+    public void The_removal_of_a_stored_staging_folder_includes_the_record_of_its_restore()
+    {
+        using var stored = StoredExample.Copy("0.1.0/staging/ca-rotation");
+        var folder = new StagingFolder(stored.Folder);
+        Assert.NotNull(folder.RestoreSource);
+
+        folder.Remove();
+
+        Assert.Null(folder.RestoreSource);
+        Directory.CreateDirectory(stored.Folder);
+    }
+
     private static async Task<object> ReadAsync(string path)
     {
         var folder = new StagingFolder(path);
