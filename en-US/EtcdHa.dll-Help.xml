@@ -5857,6 +5857,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of the backup's files. Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</maml:para>
+      <maml:para>If a backup's metadata is damaged or from a newer version of EtcdHa, the backup is listed last, with a warning. Its Problem property has the reason.</maml:para>
       <maml:para>Backups are sorted by revision, so a late backup of old data does not come first. Those since the last restore come first, followed by the earlier ones. Backups from after a loss of data that you have not confirmed come later, and those of other copies of the cluster come last. To restore the cluster's own newest data, give Restore-EtcdCluster the folder.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
@@ -20891,6 +20892,7 @@
       <maml:para>For each timeline, the cmdlet always keeps the newest backup, and also the newest backup that has passed verification. Before it removes anything, the cmdlet verifies that backup again. If the backup is now damaged, the cmdlet keeps the next older verified backup instead.</maml:para>
       <maml:para>To verify an encrypted backup, the cmdlet compares it with the SHA-256 hash that Protect-EtcdSnapshot recorded. An encrypted backup without a recorded hash does not count as verified. If no backup of a timeline can be verified, the cmdlet keeps all backups of that timeline.</maml:para>
       <maml:para>The cmdlet removes only backups that Backup-EtcdCluster created. When it removes a snapshot file NAME.db, it also removes the accompanying folder NAME.cluster. Files that an interrupted backup left behind are removed if they are at least one day old.</maml:para>
+      <maml:para>A backup whose metadata cannot be read is neither removed nor counted.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>

@@ -26,11 +26,15 @@ internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMemb
     /// <summary>The members before the operation gives them other hosts; empty if it does not.</summary>
     public IReadOnlyList<EtcdMember> FormerMembers { get; init; } = [];
 
+    /// <inheritdoc cref="MemberTarget.FindsDrift"/>
+    public bool FindsDrift { get; init; }
+
     /// <param name="session">Null if the host's name is not needed.</param>
     public MemberTarget Target(EtcdMember member, HostSession? session = null)
         => new(Topology, member, session?.HostName ?? "", StagingPath)
         {
             Settings = Settings,
+            FindsDrift = FindsDrift,
             Kept = Kept.GetValueOrDefault(member.Name),
             DropsFurtherCas = WithFurtherCas.Contains(member.Name),
         };

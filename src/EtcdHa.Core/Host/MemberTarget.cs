@@ -21,6 +21,9 @@ internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string Ho
     /// <summary>Whether the host's CA file has the staged CAs and further ones, and the staged file may replace it.</summary>
     public bool DropsFurtherCas { get; init; }
 
+    /// <summary>Whether the host is only compared. A file of another version of EtcdHa then counts as up to date.</summary>
+    public bool FindsDrift { get; init; }
+
     public KubeletOptions Kubelet => KubeletOptions.Of(Topology, Member);
 
     /// <summary>The manifest that kubeadm on the host has generated; null if EtcdHa generates it.</summary>

@@ -16,6 +16,9 @@ internal enum OperationKind
     Installation,
     ObjectRestore,
     ControllerHold,
+
+    /// <summary>An operation of a newer version. See <see cref="UnknownRecord"/>.</summary>
+    Other,
 }
 
 /// <summary>
@@ -28,13 +31,15 @@ internal partial record OperationRecord([property: JsonIgnore] OperationKind Kin
 {
     public const string Folder = "/var/lib/etcdha/unfinished";
 
+    // No version names a kind with other characters than these, so a file such as Upgrade.tmp or Upgrade~ is a temporary one.
     public static HostQuery<IReadOnlyList<OperationRecord>> Query { get; } = new(
         $$"""
-        for kind in {{string.Join(' ', Enum.GetNames<OperationKind>())}}; do
-            if [ -f "{{Folder}}/$kind" ]; then printf 'unfinished|%s|%s\n' "$kind" "$(head -c 2000 "{{Folder}}/$kind" | head -n 1)"; fi
+        for file in {{Folder}}/*; do
+            case ${file##*/} in *[!A-Za-z0-9_-]*) continue ;; esac
+            if [ -f "$file" ]; then printf 'unfinished|%s|%s\n' "${file##*/}" "$(head -c 2000 "$file" | head -n 1)"; fi
         done
         """.ReplaceLineEndings("\n"),
-        answer => [.. answer.Rows("unfinished", 2).Select(row => Parse(Enum.Parse<OperationKind>(row[0]), row[1]))]);
+        answer => [.. answer.Rows("unfinished", 2).Select(row => ParseFile(row[0], row[1])).OrderBy(record => record.Kind)]);
 
     /// <summary>Whether the values may be put into a command for the operator. Text from a host must never become code.</summary>
     protected virtual bool IsValid => true;
@@ -99,6 +104,12 @@ internal partial record OperationRecord([property: JsonIgnore] OperationKind Kin
     protected static bool IsName(string? text) => NameText().IsMatch(text ?? "");
 
     protected static bool IsAddress(string text) => AddressText().IsMatch(text);
+
+    private static OperationRecord ParseFile(string name, string json)
+    {
+        bool isKnown = name != nameof(OperationKind.Other) && Enum.GetNames<OperationKind>().Contains(name);
+        return isKnown ? Parse(Enum.Parse<OperationKind>(name), json) : new UnknownRecord(TerminalText.Line(name));
+    }
 
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9_.-]*\z")]
     private static partial Regex NameText();

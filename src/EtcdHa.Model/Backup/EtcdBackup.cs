@@ -45,7 +45,7 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>The container images that the members were running when the backup was taken.</summary>
     public IReadOnlyList<EtcdBackupImage> Images { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdBackupImage>();
 
-    /// <summary>The files missing from the backup, such as the manifest of a member whose host was down.</summary>
+    /// <summary>The files that are missing or unusable, such as the manifest of a member whose host was down.</summary>
     public IReadOnlyList<string> MissingFiles { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>The latest revision in the snapshot.</summary>
@@ -76,6 +76,12 @@ public sealed record EtcdBackup : ICompactJson
 
     /// <summary>Whether -CopyScript copied the backup to another location; null without that parameter.</summary>
     public bool? IsCopied { get; init; }
+
+    /// <summary>
+    /// Why the backup's description, backup.json, cannot be read; null if it can. Such a backup is not verified, and its cluster and time
+    /// come from its file name. EtcdHa never deletes it, and restores it only if you name its file.
+    /// </summary>
+    public string? Problem { get; internal init; }
 
     // The saved topology is no property, because PowerShell would bind it to -Topology, and the cmdlet would log in to its hosts.
     internal IReadOnlyList<string>? MemberAddresses { get; init => field = IndexedList.Of(value); }

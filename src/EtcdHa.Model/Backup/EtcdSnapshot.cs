@@ -13,11 +13,14 @@ public sealed record EtcdSnapshot : ICompactJson, IEtcdTestResult
     public required long Length { get; init; }
 
     /// <summary>The result of the integrity check.</summary>
-    public EtcdSnapshotIntegrity Integrity
-        => Findings.Any(f => f.Fault > EtcdSnapshotFault.ChecksumMissing) ? EtcdSnapshotIntegrity.Invalid
-        : Findings.Any(f => f.Fault == EtcdSnapshotFault.ChecksumMissing) ? EtcdSnapshotIntegrity.NoChecksum
-        : IsSalvaged ? EtcdSnapshotIntegrity.Salvaged
-        : EtcdSnapshotIntegrity.Verified;
+    public EtcdSnapshotIntegrity Integrity => this switch
+    {
+        { IsUnread: true } => EtcdSnapshotIntegrity.Unknown,
+        _ when Findings.Any(f => f.Fault > EtcdSnapshotFault.ChecksumMissing) => EtcdSnapshotIntegrity.Invalid,
+        _ when Findings.Any(f => f.Fault == EtcdSnapshotFault.ChecksumMissing) => EtcdSnapshotIntegrity.NoChecksum,
+        { IsSalvaged: true } => EtcdSnapshotIntegrity.Salvaged,
+        _ => EtcdSnapshotIntegrity.Verified,
+    };
 
     /// <summary>Whether <c>Repair-EtcdDatabase</c> wrote the snapshot. The mark is in the file, and is not restored with it.</summary>
     public bool IsSalvaged { get; init; }
@@ -102,6 +105,8 @@ public sealed record EtcdSnapshot : ICompactJson, IEtcdTestResult
         && !HasBootFailed && Boot is not { HasSameData: false };
 
     internal bool HasBootFailed { get; init; }
+
+    internal bool IsUnread { get; init; }
 
     /// <summary>Returns the path and the result of the integrity check.</summary>
     public override string ToString() => $"{Path}: {Integrity}";

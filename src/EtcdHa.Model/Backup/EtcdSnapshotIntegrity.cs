@@ -17,4 +17,7 @@ public enum EtcdSnapshotIntegrity
 
     /// <summary>The file is exactly what <c>Repair-EtcdDatabase</c> wrote. Its data is from a damaged database, and may be wrong.</summary>
     Salvaged,
+
+    /// <summary>The file belongs to a backup whose description cannot be read. <c>Test-EtcdSnapshot</c> verifies the file.</summary>
+    Unknown,
 }

@@ -276,4 +276,10 @@ public enum EtcdFindingId
 
     /// <summary>A check was attempted and failed. The cluster's state cannot be Ok.</summary>
     CheckFailed,
+
+    /// <summary>A newer version of EtcdHa has left an operation unfinished, which this version does not know.</summary>
+    OperationUnknown,
+
+    /// <summary>Another version of EtcdHa has written the backup script on a host. The backups still run.</summary>
+    BackupScriptVersionDiffers,
 }

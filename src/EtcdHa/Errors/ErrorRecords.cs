@@ -26,6 +26,7 @@ internal static class ErrorRecords
             [EtcdError.BackupFolderEmpty] = ErrorCategory.ObjectNotFound,
             [EtcdError.RestoreBackupNotFound] = ErrorCategory.ObjectNotFound,
             [EtcdError.RestoreBackupAmbiguous] = ErrorCategory.InvalidArgument,
+            [EtcdError.RestoreBackupUnreadable] = ErrorCategory.InvalidData,
             [EtcdError.RestoreTimelineAmbiguous] = ErrorCategory.InvalidArgument,
             [EtcdError.ObjectSourceAmbiguous] = ErrorCategory.InvalidArgument,
             [EtcdError.SnapshotChanged] = ErrorCategory.InvalidData,

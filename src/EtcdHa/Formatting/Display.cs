@@ -228,6 +228,9 @@ public static class Display
     /// <summary>Formats a snapshot's path and findings as one cell.</summary>
     public static string PathAndFindings(EtcdSnapshot snapshot) => TwoLines(snapshot.Path, Joined(snapshot.Findings));
 
+    /// <summary>Returns a backup's path, with its problem on a second line.</summary>
+    public static string PathAndProblem(EtcdBackup backup) => TwoLines(backup.Path, backup.Problem ?? "");
+
     /// <summary>Returns a key, with the reason for its finding on a second line.</summary>
     public static string KeyAndReason(EtcdSalvageFinding finding) => TwoLines(finding.Key, finding.Reason);
 

@@ -340,7 +340,7 @@
     <Column Tone="true">IsVerified</Column>
     <Column Tone="true">IsComplete</Column>
     <Column As="Bytes" Align="Right">Length</Column>
-    <Column LocalPath="true">Path</Column>
+    <Column Row="PathAndProblem" LocalPath="true">Path</Column>
   </Table>
   <Table Type="EtcdBackupSchedule" Wrap="true">
     <Column>Topology</Column>

@@ -4,6 +4,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Host.BackupTimer;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -69,6 +70,25 @@ internal static class BackupFindings
             yield return new Finding(
                 BackupUnverified, Warning, null, $"the newest backup is not verified: {newest.Path}", TakeBackup(facts));
         }
+    }
+
+    public static IEnumerable<Finding> FindScriptsOfOtherVersions(ClusterFacts facts)
+    {
+        HostFacts[] hosts = [.. facts.OwnHosts.Where(host => host.BackupTimer?.IsOtherVersionOf(facts.Topology.BackupSchedule) == true)];
+        if (hosts.Length == 0)
+        {
+            yield break;
+        }
+
+        // The command for an older script would also replace a newer one.
+        HostFacts[] newer = [.. hosts.Where(host => host.BackupTimer!.ScriptRevision > BackupScript.Revision)];
+        yield return newer.Length > 0
+            ? Report("a newer", newer, Proposals.UpdateModule)
+            : Report("an older", hosts, facts.Commands.ScheduleBackups("Update the script. The schedule stays the same."));
+
+        static Finding Report(string age, HostFacts[] hosts, Proposal step) => new(
+            BackupScriptVersionDiffers, Info, null,
+            $"the backup script on {Proposals.Names(hosts.Select(host => host.Member))} is from {age} version of EtcdHa", step);
     }
 
     public static IEnumerable<Finding> FindMissingBackups(ClusterFacts facts)
@@ -139,7 +159,7 @@ internal static class BackupFindings
         if (hasOtherFiles)
         {
             const string Evidence =
-                "the age of the newest backup is unknown, because the snapshots in -BackupPath were not taken by EtcdHa";
+                "the age of the newest backup is unknown, because the snapshots in -BackupPath have no description that EtcdHa can read";
             return new Finding(BackupMissing, facts.IsDataInQuestion ? NotChecked : Warning, null, Evidence, TakeBackup(facts));
         }
 

@@ -16,6 +16,7 @@ internal static class ClusterDiagnosis
         NotCheckedFindings.FindFailedProxies,
         NotCheckedFindings.FindIncompleteStatus,
         AccessFindings.FindLockedHosts,
+        UnfinishedFindings.FindUnknownOperations,
 
         // Causes on the hosts
         MountFindings.FindUnmountedDisks,
@@ -79,6 +80,7 @@ internal static class ClusterDiagnosis
         // Backups, drift and notes
         BackupFindings.FindMissingBackups,
         BackupFindings.FindUnverifiedBackup,
+        BackupFindings.FindScriptsOfOtherVersions,
         DataFindings.FindBackupsOfRestoredCopies,
         DriftFindings.FindDrift,
         ManifestFindings.FindAssumedSettings,

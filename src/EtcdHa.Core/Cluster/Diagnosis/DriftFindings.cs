@@ -38,7 +38,8 @@ internal static class DriftFindings
     {
         bool isRotatingCa = facts.Staged.IsRotatingCa || UnfinishedRule.RecordedRotation(facts) is not null;
         bool isRestoring = facts.OwnHosts.Any(host => host.Restore is not null || host.IsControlPlaneStopped);
-        return isRotatingCa || isRestoring || UnfinishedRule.IsUpgrading(facts) || facts.Migration is not null;
+        bool isUnknown = UnfinishedRule.UnknownOperations(facts) is not null;
+        return isRotatingCa || isRestoring || isUnknown || UnfinishedRule.IsUpgrading(facts) || facts.Migration is not null;
     }
 
     private static bool IsTopologyOutdated(ClusterFacts facts)

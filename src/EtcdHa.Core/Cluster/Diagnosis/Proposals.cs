@@ -40,6 +40,8 @@ internal sealed class Proposals(ClusterFacts facts)
     public static Proposal Manual(Effect effects, Message description, params IReadOnlyList<EtcdMember> members)
         => new(description, Cmdlet: null) { Effects = effects, Members = members };
 
+    public static Proposal UpdateModule => Manual(Effect.Reads, "Update the EtcdHa module, and run Get-EtcdCluster in a new PowerShell.");
+
     /// <summary>Returns a task whose commands run as root on the members' hosts.</summary>
     public static Proposal Shell(Effect effects, string description, IReadOnlyList<EtcdMember> members, params IEnumerable<string> commands)
         => Shell(description, members, ShellSteps.Step(effects, ShellSteps.OnHosts, commands));

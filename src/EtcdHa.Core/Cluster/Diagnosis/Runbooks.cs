@@ -95,6 +95,8 @@ internal static class Runbooks
         [QueriedThroughSsh] = new("Ssh"),
         [CheckSkipped] = new("CheckHealth"),
         [CheckFailed] = new("CheckHealth"),
+        [OperationUnknown] = new("Concepts"),
+        [BackupScriptVersionDiffers] = new("Concepts"),
     };
 
     public static string For(EtcdFindingId id, EtcdTopology topology)

@@ -76,6 +76,15 @@ internal static class UnfinishedFindings
         }
     }
 
+    public static IEnumerable<Finding> FindUnknownOperations(ClusterFacts facts)
+    {
+        if (UnfinishedRule.UnknownOperations(facts) is { } files)
+        {
+            string evidence = $"a newer version of EtcdHa has left an operation unfinished: {files}";
+            yield return new Finding(OperationUnknown, Warning, null, evidence, Proposals.UpdateModule);
+        }
+    }
+
     public static IEnumerable<Finding> FindUpgrade(ClusterFacts facts)
     {
         Version[] versions = [.. facts.Health.Select(h => EtcdImage.VersionOf(h.Version ?? "")).OfType<Version>().Distinct().Order()];

@@ -16,6 +16,7 @@ internal static class SafetyRules
     /// </summary>
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
         => ManagerRule.Refusal(facts, request)
+            ?? UnfinishedRule.CheckUnknown(facts, request)
             ?? UnfinishedRule.CheckMigration(facts, request)
             ?? UnfinishedRule.CheckRestore(facts, request)
             ?? CheckSplit(facts, request)
@@ -35,7 +36,8 @@ internal static class SafetyRules
     /// check nothing. The rules about the workstation's files do not apply, because the tools do not use them.
     /// </summary>
     public static EtcdHaException? CheckOtherTool(ClusterFacts facts, ChangeRequest request)
-        => UnfinishedRule.CheckMigration(facts, request)
+        => UnfinishedRule.CheckUnknown(facts, request)
+            ?? UnfinishedRule.CheckMigration(facts, request)
             ?? UnfinishedRule.CheckRestore(facts, request)
             ?? CheckSplit(facts, request)
             ?? FreshnessRule.ClusterIdRefusal(facts, request)

@@ -63,6 +63,28 @@ internal static class UnfinishedRule
     public static string? RecordedRotation(ClusterFacts facts)
         => Recorded(facts, OperationKind.CaRotation) is { } recorded && facts.Members.Any(h => h.Ca?.Documents.Count > 1) ? recorded : null;
 
+    /// <summary>Names the files and the hosts of the operations that a newer version has left unfinished; null for none.</summary>
+    public static string? UnknownOperations(ClusterFacts facts)
+    {
+        const int MaxShown = 3;
+        string[] files =
+        [
+            .. from host in facts.OwnHosts
+               from record in host.Operations.OfType<UnknownRecord>()
+               group host.Member by record into hosts
+               select $"{hosts.Key} on {string.Join(", ", hosts)}",
+        ];
+        return files.Length == 0 ? null : string.Join("; ", files.Take(MaxShown));
+    }
+
+    /// <summary>Any change could conflict with an unknown operation. But refusing a backup, a start or a restore does more harm.</summary>
+    public static EtcdHaException? CheckUnknown(ClusterFacts facts, ChangeRequest request)
+    {
+        bool isAllowed = request is StartRequest or RestoreObjectsRequest || request.Operation is Restore or ScheduleBackups or Auxiliary;
+        return isAllowed || UnknownOperations(facts) is not { } files ? null
+            : new EtcdClusterException(EtcdError.OperationUnknown, facts.Topology, files) { Subject = facts.Topology };
+    }
+
     public static EtcdHaException? CheckRestore(ClusterFacts facts, ChangeRequest request)
         => request.Operation is not (Restore or UninstallCluster or Auxiliary) && IsRestoring(facts)
             ? new EtcdClusterException(EtcdError.RestoreUnfinished, facts.Topology)

@@ -77,6 +77,10 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
     /// Parses the text of <see cref="ToString"/>. Returns the ID's first timeline if the text is invalid or is for another ID.
     /// </summary>
     public static Timeline Parse(string? text, string clusterId)
+        => TryParse(text) is { } timeline && timeline.ClusterId == clusterId ? timeline : new(clusterId);
+
+    /// <summary>Parses the text of <see cref="ToString"/>. Returns null if the text is invalid.</summary>
+    public static Timeline? TryParse(string? text)
     {
         Timeline? last = null;
         foreach (string part in (text ?? "").Split(',', MaxDepth))
@@ -84,7 +88,7 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
             Match match = Part().Match(part);
             if (!match.Success || match.Groups["origin"].Success != last is not null || last is { IsOpen: true })
             {
-                return new(clusterId);
+                return null;
             }
 
             var timeline = new Timeline(match.Groups["id"].Value, (int)NumberIn(match.Groups["number"]));
@@ -97,7 +101,7 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
             };
         }
 
-        return last!.ClusterId == clusterId ? last : new(clusterId);
+        return last;
 
         static long NumberIn(Group digits) => digits.Success ? long.Parse(digits.Value, CultureInfo.InvariantCulture) : 0;
     }

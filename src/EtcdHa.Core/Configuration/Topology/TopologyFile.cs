@@ -1,10 +1,12 @@
+using System.Text.RegularExpressions;
+
 namespace EtcdHa.Core.Configuration.Topology;
 
 /// <summary>
 /// Reads and writes a topology as one YAML file that can be kept in git. Fields have kubeadm's names where kubeadm has an equivalent. A
 /// misspelled field is an error. kubeadm only warns about one, and then often issues certificates with missing SANs.
 /// </summary>
-internal static class TopologyFile
+internal static partial class TopologyFile
 {
     public const string ApiVersion = "etcdha/v1";
     public const string Kind = "EtcdTopology";
@@ -41,4 +43,10 @@ internal static class TopologyFile
     /// an equal topology.
     /// </summary>
     public static string Write(EtcdTopology topology) => TopologyFileWriter.Write(topology);
+
+    /// <summary>Whether an <c>apiVersion</c> names a format after <see cref="ApiVersion"/>, such as <c>etcdha/v2beta1</c>.</summary>
+    public static bool IsNewer(string apiVersion) => LaterVersion().IsMatch(apiVersion);
+
+    [GeneratedRegex(@"\Aetcdha/v([2-9]|[1-9][0-9])[0-9a-z]{0,12}\z")]
+    private static partial Regex LaterVersion();
 }

@@ -8,6 +8,7 @@ internal static class TopologyFileReader
     public static EtcdTopology Read(string yaml, string fileName)
     {
         YamlTree root = YamlMapReader.Parsed(fileName, () => YamlTree.Parse(yaml));
+        RequireKnownFormat(root, fileName);
         var map = new YamlMapReader(fileName, "the topology", root, TopologyFileFields.Topology);
         if (map.Text("apiVersion") != TopologyFile.ApiVersion || map.Text("kind") != TopologyFile.Kind)
         {
@@ -68,6 +69,16 @@ internal static class TopologyFileReader
         }
 
         return EtcdImage.With(topology, image);
+    }
+
+    // This comes before the check of the fields, whose error would tell the operator to remove a new one.
+    private static void RequireKnownFormat(YamlTree root, string fileName)
+    {
+        YamlTree? apiVersion = (root as YamlMap)?.Entries.FirstOrDefault(entry => entry.Key.Value == "apiVersion").Value;
+        if (apiVersion is YamlScalar version && TopologyFile.IsNewer(version.Value))
+        {
+            throw YamlMapReader.ErrorAt(fileName, version.Line, version.Column, cause: null, EtcdError.TopologyFileNewer, version.Value);
+        }
     }
 
     private static EtcdUnmanagedFiles Unmanaged(YamlMapReader map, YamlTree item) => map.TextOf(item, "an item of unmanaged") switch

@@ -180,7 +180,7 @@ internal sealed class YamlMapReader
         => Error(Find(name)!, EtcdError.TopologyFileValueInvalid, FieldName(name), value, expected);
 
     // Editors and terminals turn file(line,column) into a link.
-    private static EtcdTopologyException ErrorAt(
+    public static EtcdTopologyException ErrorAt(
         string fileName, int line, int column, Exception? cause, EtcdError errorId, params object?[] arguments)
         => new(cause, errorId, [string.Create(CultureInfo.InvariantCulture, $"{fileName}({line},{column})"), .. arguments])
         {

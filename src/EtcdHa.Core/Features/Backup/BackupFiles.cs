@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
@@ -27,10 +26,8 @@ internal sealed partial class BackupFiles(string snapshotPath)
     private const string FolderExtension = ".cluster";
     private const string PartExtension = ".cluster.part";
     private const string KeepMarker = ".keep";
+    private const string TimeInName = "yyyy-MM-dd'T'HHmmss'Z'";
     private const int MaxTextLength = 1 << 20;
-
-    // No cluster reaches this revision in centuries. A restore starts above every backup's revision, so a larger one could overflow.
-    private const long MaxRevision = 1L << 56;
 
     /// <summary>The path of the snapshot without compression and encryption.</summary>
     public string SnapshotPath { get; } = SnapshotEnding().Replace(snapshotPath, SnapshotExtension);
@@ -60,8 +57,8 @@ internal sealed partial class BackupFiles(string snapshotPath)
     public static BackupFiles NewIn(string folder, EtcdBackup backup)
     {
         string cluster = string.Concat(backup.Cluster.Select(c => char.IsLetterOrDigit(c) || c is '.' or '_' ? c : '-')).TrimStart('.');
-        string name = PortableName.Of(string.Create(
-            CultureInfo.InvariantCulture, $"{cluster}-{backup.Time.UtcDateTime:yyyy-MM-dd'T'HHmmss'Z'}-r{backup.Revision}"));
+        string time = backup.Time.UtcDateTime.ToString(TimeInName, CultureInfo.InvariantCulture);
+        string name = PortableName.Of(string.Create(CultureInfo.InvariantCulture, $"{cluster}-{time}-r{backup.Revision}"));
         name += backup.Snapshot.IsSalvaged ? "-salvaged" : "";
         var files = new BackupFiles(Path.Combine(folder, name + SnapshotExtension));
         for (int i = 2; files.Exist; i++)
@@ -72,9 +69,16 @@ internal sealed partial class BackupFiles(string snapshotPath)
         return files;
     }
 
-    /// <summary>Returns the backups in a folder, in the order of <see cref="BackupRetention.ByCluster"/>.</summary>
+    /// <summary>Returns the backups of <see cref="ListIn"/> whose description can be read.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
-    public static IReadOnlyList<EtcdBackup> FindIn(string folder)
+    public static IReadOnlyList<EtcdBackup> FindIn(string folder) => [.. ListIn(folder).Where(backup => backup.Problem is null)];
+
+    /// <summary>
+    /// Returns the backups in a folder, in the order of <see cref="BackupRetention.ByCluster"/>. Those with a
+    /// <see cref="EtcdBackup.Problem"/> come last, because scripts take the first backup.
+    /// </summary>
+    /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
+    public static IReadOnlyList<EtcdBackup> ListIn(string folder)
     {
         // The path of one backup is as good as a folder with only that backup.
         if (File.Exists(folder))
@@ -84,8 +88,12 @@ internal sealed partial class BackupFiles(string snapshotPath)
 
         IEnumerable<EtcdBackup?> backups =
             Folders(folder, "*" + FolderExtension).Select(f => new BackupFiles(Path.ChangeExtension(f, SnapshotExtension)).Read());
-        IEnumerable<EtcdBackup> inside = backups.OfType<EtcdBackup>().Where(backup => new FileInfo(backup.Path).LinkTarget is null);
-        return [.. BackupRetention.ByCluster(inside).SelectMany(cluster => cluster)];
+        EtcdBackup[] inside = [.. backups.OfType<EtcdBackup>().Where(backup => new FileInfo(backup.Path).LinkTarget is null)];
+        return
+        [
+            .. BackupRetention.ByCluster(inside.Where(backup => backup.Problem is null)).SelectMany(cluster => cluster),
+            .. inside.Where(backup => backup.Problem is not null).OrderByDescending(backup => backup.Time),
+        ];
     }
 
     /// <summary>Returns the temporary folders that interrupted backups left behind more than a day ago.</summary>
@@ -118,7 +126,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
         string folder, EtcdBackup backup, EtcdTopology? topology, string? ca, IReadOnlyDictionary<string, string> manifests)
     {
         var files = new StagingFiles(folder);
-        WriteRecord(folder, backup);
+        files.WriteText(RecordIn(folder), BackupJson.Write(backup));
         if (topology is not null)
         {
             EtcdTopology saved = topology with { ClusterId = topology.ClusterId ?? backup.ClusterId, ClusterUid = backup.ClusterUid };
@@ -138,20 +146,26 @@ internal sealed partial class BackupFiles(string snapshotPath)
 
     /// <summary>Returns the backup that a snapshot is part of; null if there is none, or if its files describe another snapshot.</summary>
     public static EtcdBackup? Of(EtcdSnapshot snapshot)
-        => new BackupFiles(snapshot.Path).Read() is { } backup && backup.Snapshot.Sha256 == snapshot.Sha256 ? backup : null;
+        => new BackupFiles(snapshot.Path).Read() is { Problem: null } backup && backup.Snapshot.Sha256 == snapshot.Sha256 ? backup : null;
 
-    /// <summary>Returns null if the snapshot or backup.json is missing.</summary>
+    /// <summary>Returns null if the snapshot or <see cref="Folder"/> is missing.</summary>
     public EtcdBackup? Read()
     {
         string? path = Variants.FirstOrDefault(File.Exists);
-        if (path is null || ReadRecord() is not { } backup || DataPosition.Of(backup.Snapshot).Revision > MaxRevision)
+        if (path is null || !Directory.Exists(Folder))
         {
             return null;
         }
 
-        EtcdTopology? topology = ReadTopology()?.Unconfirmed;
+        if (ReadRecord(out string? problem) is not { } backup)
+        {
+            return Undescribed(path, problem);
+        }
+
+        EtcdTopology? topology = TryReadTopology();
         IEnumerable<EtcdMember> staticPods = topology is null || topology.ManagedBy == EtcdManager.Systemd ? [] : topology.Members;
-        string[] expected = [TopologyIn(Folder), CaIn(Folder), .. staticPods.Select(m => ManifestIn(Folder, m.Name))];
+        string[] expected = [CaIn(Folder), .. staticPods.Select(m => ManifestIn(Folder, m.Name))];
+        string[] withoutTopology = topology is null ? [TopologyIn(Folder)] : [];
         long length = new FileInfo(path).Length;
         bool isEncrypted = path.EndsWith(EtcdBackup.EncryptedExtension, StringComparison.Ordinal);
         EtcdCompression compression = CompressionOf(isEncrypted ? Path.ChangeExtension(path, null) : path) ?? EtcdCompression.None;
@@ -179,7 +193,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
                 ClusterUid = ClusterUid.Parse(backup.Snapshot.ClusterUid),
             },
             MemberAddresses = topology?.Members.Select(member => member.Address).ToArray(),
-            MissingFiles = [.. expected.Where(f => !File.Exists(f))],
+            MissingFiles = [.. withoutTopology, .. expected.Where(f => !File.Exists(f))],
         };
     }
 
@@ -190,9 +204,10 @@ internal sealed partial class BackupFiles(string snapshotPath)
     /// <exception cref="EtcdStagingException">backup.json cannot be written.</exception>
     public void RecordEncrypted(string encryptedPath)
     {
-        if (ReadRecord() is { } backup && Variants.Contains(encryptedPath))
+        string? json = ReadText(RecordIn(Folder), out _);
+        if (json is not null && BackupJson.TryRead(json, out _) is not null && Variants.Contains(encryptedPath))
         {
-            WriteRecord(Folder, backup with { EncryptedSha256 = Guard(encryptedPath, Sha256Of) });
+            new StagingFiles(Folder).WriteText(RecordIn(Folder), BackupJson.WithEncryptedSha256(json, Guard(encryptedPath, Sha256Of)));
         }
     }
 
@@ -220,9 +235,6 @@ internal sealed partial class BackupFiles(string snapshotPath)
     /// <summary>Deletes the temporary folder of an interrupted backup.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static void Delete(string leftover) => Guard(leftover, DeleteFolder);
-
-    private static void WriteRecord(string folder, EtcdBackup backup)
-        => new StagingFiles(folder).WriteText(RecordIn(folder), JsonSerializer.Serialize(backup, BackupJson.Json) + "\n");
 
     private static string Sha256Of(string path)
     {
@@ -262,25 +274,44 @@ internal sealed partial class BackupFiles(string snapshotPath)
     [GeneratedRegex(@"\.db(\.gz|\.zst|\.zip)?(\.cms)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex SnapshotEnding();
 
-    private EtcdBackup? ReadRecord()
+    [GeneratedRegex(@"\A(?<cluster>.+)-(?<time>[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{6}Z)-r")]
+    private static partial Regex GivenName();
+
+    /// <summary>Returns the cluster as it is written in the file's name; empty if the file has been renamed.</summary>
+    public static string ClusterInName(string path) => GivenName().Match(Path.GetFileName(path)).Groups["cluster"].Value;
+
+    private EtcdBackup? ReadRecord(out string? problem)
+        => ReadText(RecordIn(Folder), out problem) is { } json ? BackupJson.TryRead(json, out problem) : null;
+
+    // Only the file's name is left to say whose backup it is, and from when.
+    private EtcdBackup Undescribed(string path, string? problem)
     {
-        try
+        FileInfo file = new(path);
+        GroupCollection name = GivenName().Match(file.Name).Groups;
+        bool hasTime = DateTimeOffset.TryParseExact(
+            name["time"].Value, TimeInName, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time);
+        return new()
         {
-            EtcdBackup? backup = ReadText(RecordIn(Folder)) is { } json ? JsonSerializer.Deserialize<EtcdBackup>(json, BackupJson.Json) : null;
-            return BackupJson.HasAllValues(backup) ? backup : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
+            Path = path,
+            Cluster = TerminalText.Line(name["cluster"].Value),
+            Time = hasTime ? time : file.LastWriteTimeUtc,
+            Source = "",
+            Snapshot = new() { Path = path, Length = file.Length, Sha256 = "", IsUnread = true },
+            MissingFiles = [RecordIn(Folder)],
+            Problem = $"backup.json {problem}",
+        };
     }
 
-    /// <summary>Returns null if the saved topology is missing or invalid.</summary>
+    /// <summary>Returns null if the saved topology is missing.</summary>
+    /// <exception cref="EtcdHaException">The topology is invalid, or from a newer version.</exception>
     public BackupTopology? ReadTopology()
+        => ReadText(TopologyIn(Folder), out _) is { } yaml ? BackupTopology.Read(yaml, TopologyIn(Folder)) : null;
+
+    private EtcdTopology? TryReadTopology()
     {
         try
         {
-            return ReadText(TopologyIn(Folder)) is { } yaml ? BackupTopology.Read(yaml, TopologyIn(Folder)) : null;
+            return ReadTopology()?.Unconfirmed;
         }
         catch (EtcdHaException)
         {
@@ -289,20 +320,29 @@ internal sealed partial class BackupFiles(string snapshotPath)
     }
 
     /// <summary>Returns null if the saved CA file is missing or unusable.</summary>
-    public string? ReadCa() => ReadText(CaCertificatePath);
+    public string? ReadCa() => ReadText(CaCertificatePath, out _);
 
-    // A link could lead to any file of the workstation. A pipe or a device, which would never end, has the length 0.
-    private string? ReadText(string path)
+    private string? ReadText(string path, out string? problem)
     {
         try
         {
-            FileInfo file = new(path);
-            bool isLinked = file.LinkTarget is not null || new DirectoryInfo(Folder).LinkTarget is not null;
-            return isLinked || !file.Exists || file.Length is 0 or > MaxTextLength ? null : File.ReadAllText(path);
+            problem = ProblemOf(new FileInfo(path));
+            return problem is null ? File.ReadAllText(path) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
+            problem = $"cannot be read: {TerminalText.Line(e.Message.TrimEnd('.'), TerminalText.MaxSentence)}";
             return null;
         }
     }
+
+    // A link could lead to any file of the workstation. A pipe or a device, which would never end, has the length 0.
+    private string? ProblemOf(FileInfo file) => file switch
+    {
+        _ when file.LinkTarget is not null || new DirectoryInfo(Folder).LinkTarget is not null => "is behind a symbolic link",
+        { Exists: false } => "is missing",
+        { Length: 0 } => "is empty",
+        { Length: > MaxTextLength } => "is larger than 1 MiB",
+        _ => null,
+    };
 }

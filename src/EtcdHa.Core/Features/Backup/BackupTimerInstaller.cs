@@ -11,15 +11,25 @@ internal static class BackupTimerInstaller
     private static readonly TimeSpan EnableTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Queries the changes that the host needs: one entry per item, with the timer last.</summary>
-    public static HostQuery<IReadOnlyList<ItemChange>> Query(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
+    /// <param name="findsDrift">Whether to accept the script that another version of EtcdHa has written for the same schedule.</param>
+    public static HostQuery<IReadOnlyList<ItemChange>> Query(
+        EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule, bool findsDrift = false)
     {
         IReadOnlyList<HostItem> items = BackupUnits.Items(topology, member, schedule);
         HostQuery<BackupTimerState> backups = BackupTimerState.Query(topology, member);
-        return new("", answer => Decide(ItemComparer.Compare(items, answer.State), answer.Of(backups)))
+        return new("", Read) { Items = items, Needs = [backups] };
+
+        IReadOnlyList<ItemChange> Read(HostAnswer answer)
         {
-            Items = items,
-            Needs = [backups],
-        };
+            BackupTimerState found = answer.Of(backups);
+            IReadOnlyList<ItemChange> files = ItemComparer.Compare(items, answer.State);
+            if (findsDrift && found.IsOtherVersionOf(schedule))
+            {
+                files = [.. files.Where(file => file is not { Path: BackupUnits.ScriptPath, Difference: ItemDifference.Content })];
+            }
+
+            return Decide(files, found);
+        }
     }
 
     /// <summary>Writes the missing or outdated files, and starts the timer. Takes no backup.</summary>

@@ -58,13 +58,15 @@ internal sealed class BackupTimerComponent : HostComponent
             c.Reason));
 
     private static IReadOnlyList<ItemChange> Changes(InstallFacts facts)
-        => QueryOf(facts.Target) is { } query ? facts.Answer.Of(query) : [];
+        => QueryOf(facts.Target with { FindsDrift = true }) is { } query ? facts.Answer.Of(query) : [];
 
     private static HostQuery<BackupCopyProblem?>? CopyProblemOf(MemberTarget target)
         => target.Topology.BackupSchedule?.Copy is { } copy ? BackupCopy.Problem(copy) : null;
 
     private static HostQuery<IReadOnlyList<ItemChange>>? QueryOf(MemberTarget target)
-        => target.Topology.BackupSchedule is { } schedule ? BackupTimerInstaller.Query(target.Topology, target.Member, schedule) : null;
+        => target.Topology.BackupSchedule is { } schedule
+            ? BackupTimerInstaller.Query(target.Topology, target.Member, schedule, target.FindsDrift)
+            : null;
 
     private static string[] Settings(EtcdBackupScheduleSettings? schedule)
     {

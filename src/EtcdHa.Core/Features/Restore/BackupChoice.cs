@@ -29,10 +29,37 @@ internal sealed record BackupChoice(string ClusterName, Func<string, CommandLine
     public bool RollsBack { get; init; }
 
     /// <exception cref="EtcdStagingException"><c>RestoreBackupNotFound</c>, <c>RestoreBackupAmbiguous</c>,
-    /// <c>RestoreTimelineAmbiguous</c>.</exception>
-    public string BestIn(string folder) => BestIn(folder, BackupFiles.FindIn(folder));
+    /// <c>RestoreTimelineAmbiguous</c>, <c>RestoreBackupUnreadable</c>.</exception>
+    public string BestIn(string folder)
+    {
+        IReadOnlyList<EtcdBackup> all = BackupFiles.ListIn(folder);
+        EtcdBackup[] described = [.. all.Where(backup => backup.Problem is null)];
+        EtcdBackup[] others = [.. all.Where(backup => backup.Problem is not null)];
+        string path;
+        try
+        {
+            path = BestIn(folder, described);
+        }
+        catch (EtcdStagingException e) when (e.Id == EtcdError.RestoreBackupNotFound && others.Length > 0)
+        {
+            throw Unreadable(others[0], alternative: null);
+        }
 
-    /// <param name="all">The backups in the folder.</param>
+        EtcdBackup best = described.Single(backup => backup.Path == path);
+        return others.FirstOrDefault(other => MayBeBetter(other, best)) is { } rival ? throw Unreadable(rival, best) : path;
+    }
+
+    /// <summary>Refuses a backup that the operator has not named, unless its description can be read.</summary>
+    /// <exception cref="EtcdStagingException"><c>RestoreBackupUnreadable</c>.</exception>
+    public void RequireDescribed(string snapshotPath)
+    {
+        if (new BackupFiles(snapshotPath).Read() is { Problem: not null } backup)
+        {
+            throw Unreadable(backup, alternative: null);
+        }
+    }
+
+    /// <param name="all">The backups in the folder whose description can be read.</param>
     /// <inheritdoc cref="BestIn(string)" path="/exception"/>
     public string BestIn(string folder, IReadOnlyList<EtcdBackup> all)
     {
@@ -78,6 +105,25 @@ internal sealed record BackupChoice(string ClusterName, Func<string, CommandLine
         IEnumerable<EtcdBackup> choices = best.Count > 0 ? best : verified.DistinctBy(backup => TimelineOf(backup)?.Name);
         throw new EtcdStagingException(
             EtcdError.RestoreTimelineAmbiguous, folder, ClusterName, Message.Join(choices.Select(DescribeChoice)));
+    }
+
+    // Only the names are left to compare, and their times have whole seconds. A file that was renamed may be of any cluster.
+    private static bool MayBeBetter(EtcdBackup undescribed, EtcdBackup best)
+    {
+        string[] clusters = [BackupFiles.ClusterInName(undescribed.Path), BackupFiles.ClusterInName(best.Path)];
+        bool mayBeOfCluster = clusters[0] == clusters[1] || clusters.Contains("");
+        return mayBeOfCluster && undescribed.Time.AddSeconds(1) > best.Time;
+    }
+
+    private EtcdStagingException Unreadable(EtcdBackup backup, EtcdBackup? alternative)
+    {
+        List<Message> choices = ["  - If you know that this is the backup to restore:" + CommandFor(backup.Path)];
+        if (alternative is not null)
+        {
+            choices.Add($"  - If you accept older data ({BackupFindings.Describe(alternative)}):" + CommandFor(alternative.Path));
+        }
+
+        return new EtcdStagingException(EtcdError.RestoreBackupUnreadable, backup.Path, backup.Problem, Message.Join(choices));
     }
 
     private static string UidOrIdOf(EtcdBackup backup) => ClusterIdentity.Of(backup).Name;

@@ -12,9 +12,26 @@ internal static class RestoreTopology
     /// <summary>The name of the topology file that a restore creates.</summary>
     public const string FileName = "etcd.yaml";
 
-    /// <exception cref="EtcdTopologyException"><c>RestoreTopologyRequired</c>.</exception>
-    public static BackupTopology SavedWith(string snapshotPath) => new BackupFiles(snapshotPath).ReadTopology()
-        ?? throw new EtcdTopologyException(EtcdError.RestoreTopologyRequired, snapshotPath, "no valid topology was saved with it");
+    /// <exception cref="EtcdTopologyException"><c>RestoreTopologyRequired</c>, <c>TopologyFileNewer</c>.</exception>
+    public static BackupTopology SavedWith(string snapshotPath)
+    {
+        string reason;
+        try
+        {
+            if (new BackupFiles(snapshotPath).ReadTopology() is { } saved)
+            {
+                return saved;
+            }
+
+            reason = "no topology was saved with it";
+        }
+        catch (EtcdHaException e) when (e.Id != EtcdError.TopologyFileNewer)
+        {
+            reason = $"this version of EtcdHa cannot use the saved one ({e.Message.TrimEnd('.')})";
+        }
+
+        throw new EtcdTopologyException(EtcdError.RestoreTopologyRequired, snapshotPath, reason);
+    }
 
     /// <summary>Returns the topology with new addresses for some members. SSH connects to the new addresses.</summary>
     /// <remarks>If all members leave the hosts on which another tool manages them, EtcdHa manages the new hosts.</remarks>

@@ -24,7 +24,8 @@ internal sealed class DriftReader(ClusterContext context)
         + $"image={PosixShell.Quote(EtcdImage.For(context.Topology))}\n"
         + ShellScript.Load("about-host.sh"));
 
-    private readonly PlanRequest _request = new(context.Topology, context.Topology.Members, context.StagingPath, new());
+    private readonly PlanRequest _request =
+        new(context.Topology, context.Topology.Members, context.StagingPath, new()) { FindsDrift = true };
 
     // The topology does not describe the files that another tool has written.
     private bool IsManaged => context.Topology.ManagedBy == EtcdManager.EtcdHa;

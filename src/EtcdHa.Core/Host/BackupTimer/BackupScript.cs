@@ -29,6 +29,15 @@ internal static class BackupScript
     /// <summary>The start of the comment in the script that holds the schedule as JSON, so that the schedule can be read back.</summary>
     public const string SettingsPrefix = "# Settings: ";
 
+    /// <summary>The start of the comment in the script that holds <see cref="Revision"/>.</summary>
+    public const string RevisionPrefix = "# Revision: ";
+
+    /// <summary>
+    /// Increases with every release that generates another script from the same topology. It separates such a script from one that was
+    /// edited on the host. A script without a revision has revision 0.
+    /// </summary>
+    public const int Revision = 1;
+
     /// <summary>
     /// How many ended timelines of a cluster ID keep their backups although they began with an unanswered break. Those with the highest
     /// revisions stay.
@@ -56,6 +65,7 @@ internal static class BackupScript
         CultureInfo.InvariantCulture, $$"""
         #!/bin/sh
         # Takes a backup of etcd. EtcdHa generates this file from backupSchedule in the topology and overwrites changes.
+        {{RevisionPrefix}}{{Revision}}
         {{SettingsPrefix}}{{JsonSerializer.Serialize(schedule)}}
         set -eu
         umask 077

@@ -25,6 +25,9 @@ internal sealed record BackupTimerState(bool IsEnabled, bool HasFailed, string? 
         """.ReplaceLineEndings("\n");
 
     private static readonly string Script = SettingsScript + $$"""
+        if [ -f {{BackupUnits.ScriptPath}} ]; then
+            value_after {{BackupUnits.ScriptPath}} '{{BackupScript.RevisionPrefix}}'; print_value revision "$value"
+        fi
         property {{BackupUnits.Timer}} NextElapseUSecRealtime; print_value next "$value"
         for unit in {{BackupUnits.Timer}} {{BackupUnits.Service}}; do property "$unit" NeedDaemonReload; print_value stale "$value"; done
         ! [ -f {{BackupScript.StatusPath}} ] || prefixed backup- < {{BackupScript.StatusPath}}
@@ -41,6 +44,9 @@ internal sealed record BackupTimerState(bool IsEnabled, bool HasFailed, string? 
     /// <summary>Whether systemd has loaded the latest version of the unit files.</summary>
     public bool IsLoaded { get; init; }
 
+    /// <inheritdoc cref="BackupScript.Revision"/>
+    public int ScriptRevision { get; init; }
+
     public TimeSpan? Interval { get; init; }
     public EtcdBackupScheduleSettings? Settings { get; init; }
     public DateTimeOffset? LastRun { get; init; }
@@ -55,6 +61,10 @@ internal sealed record BackupTimerState(bool IsEnabled, bool HasFailed, string? 
     public ReadFailure? ReadFailure { get; init; }
 
     private IReadOnlyList<ClusterRecord> Records { get; init; } = [];
+
+    /// <summary>Whether another version of EtcdHa has installed this very schedule.</summary>
+    public bool IsOtherVersionOf(EtcdBackupScheduleSettings? schedule)
+        => schedule is not null && Settings == schedule && ScriptRevision != BackupScript.Revision;
 
     public static HostQuery<BackupTimerState> Query(EtcdTopology topology, EtcdMember member)
     {
@@ -123,6 +133,7 @@ internal sealed record BackupTimerState(bool IsEnabled, bool HasFailed, string? 
             IsLoaded = answer.Values("backup-stale") is [not "yes", not "yes"],
             Interval = Number(answer, "backup-interval") is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
             Settings = settings,
+            ScriptRevision = Number(answer, "backup-revision") ?? 0,
             LastCopy = Time(answer.Value("backup-copy-time")),
             PendingCopies = pending,
             CopyError = copyError,

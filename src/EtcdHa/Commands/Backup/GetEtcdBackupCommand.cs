@@ -1,5 +1,4 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Features.Backup;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -9,6 +8,8 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of the backup's files.
 /// Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</para>
+/// <para>If a backup's metadata is damaged or from a newer version of EtcdHa, the backup is listed last, with a warning. Its Problem
+/// property has the reason.</para>
 /// <para>Backups are sorted by revision, so a late backup of old data does not come first. Those since the last restore come first,
 /// followed by the earlier ones. Backups from after a loss of data that you have not confirmed come later, and those of other copies of the
 /// cluster come last. To restore the cluster's own newest data, give Restore-EtcdCluster the folder.</para>
@@ -42,7 +43,7 @@ public sealed class GetEtcdBackupCommand : PSCmdlet
             {
                 foreach (string folder in FilePaths.Existing(this, path, literal: Directory.Exists(FilePaths.New(this, path))))
                 {
-                    WriteObject(BackupFiles.FindIn(folder), enumerateCollection: true);
+                    WriteObject(BackupListing.Read(folder, WriteWarning), enumerateCollection: true);
                 }
             });
         }

@@ -22,6 +22,7 @@ namespace EtcdHa.Commands;
 /// that timeline.</para>
 /// <para>The cmdlet removes only backups that Backup-EtcdCluster created. When it removes a snapshot file NAME.db, it also removes the
 /// accompanying folder NAME.cluster. Files that an interrupted backup left behind are removed if they are at least one day old.</para>
+/// <para>A backup whose metadata cannot be read is neither removed nor counted.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
@@ -93,7 +94,7 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
         => pipeline.AttemptAsync(_folder, async () =>
         {
             var retention = new BackupRetention(KeepLast, KeepHourly, KeepDaily, KeepWeekly);
-            IReadOnlyList<EtcdBackup> backups = BackupFiles.FindIn(_folder);
+            IReadOnlyList<EtcdBackup> backups = BackupListing.ReadDescribed(_folder, text => pipeline.WriteWarning(text));
             foreach (EtcdBackup backup in retention.SelectForDeletion(backups, Verify))
             {
                 if (await pipeline.ShouldProcessAsync($"{backup.Path} ({backup.Time:u}, {backup.Cluster})", "Remove the backup"))

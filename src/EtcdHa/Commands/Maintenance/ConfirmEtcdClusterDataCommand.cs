@@ -72,7 +72,7 @@ public sealed class ConfirmEtcdClusterDataCommand : ProcedureCommand
     private protected override void Collect()
     {
         string[] paths = [.. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))];
-        _backups = [.. _backups.UnionBy(paths.SelectMany(BackupFiles.FindIn), backup => backup.Path)];
+        _backups = [.. _backups.UnionBy(paths.SelectMany(path => BackupListing.ReadDescribed(path, WriteWarning)), backup => backup.Path)];
         IEnumerable<string> others = SnapshotSearch.OthersIn(paths, _backups);
         _snapshots =
             [.. _snapshots, .. SnapshotSearch.Read(others, file => WriteVerbose($"{file.Path}: {file.Reason}"), CancellationToken.None)];

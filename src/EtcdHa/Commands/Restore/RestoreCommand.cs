@@ -112,6 +112,11 @@ public abstract class RestoreCommand : ProcedureCommand
 
         bool isFromFolder = file != path;
         bool isPiped = file is not null && !isFromFolder && (_isBackupPiped || BackupPathAttribute.WasObject(BackupPath));
+        if (isPiped)
+        {
+            Choice(name).RequireDescribed(file!);
+        }
+
         RestoreRequest request = Complete(new([])
         {
             ClusterName = name,

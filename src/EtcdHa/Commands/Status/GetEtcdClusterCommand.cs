@@ -154,7 +154,7 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
             _backupPaths.AddRange(paths);
             foreach (string path in paths)
             {
-                this.Attempt(path, () => _backups.AddRange(BackupFiles.FindIn(path)));
+                this.Attempt(path, () => _backups.AddRange(BackupListing.ReadDescribed(path, WriteWarning)));
             }
         }
     }

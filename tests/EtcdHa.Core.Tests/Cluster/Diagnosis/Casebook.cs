@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Tests.Features.Status;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
 
@@ -186,6 +187,9 @@ internal static class Casebook
             => ModelFacts.Of(new ModelCluster([Disabled, Disabled, Disabled], Unfinished.RestorePrepared).Stacked()),
         ["unfinished: upgrade"] = () => ModelFacts.Of(new([Up, Up, Up], Unfinished.UpgradeHoldsLast)),
         ["unfinished: CA rotation with a member down"] = () => ModelFacts.Of(new([Up, Up, Exited], Unfinished.CaRotationHere)),
+        ["unfinished: operation of a newer version"] = () => Healthy.WithHosts(h => h with { Operations = [new UnknownRecord("Future")] }),
+        ["backup script of an older version"] = () => WithBackupScript(BackupScript.Revision - 1),
+        ["backup script of a newer version"] = () => WithBackupScript(BackupScript.Revision + 1),
         ["unfinished: repair"] = () => ModelFacts.Of(new([Up, Up, Blank with { Role = Role.Learner }], Unfinished.Repair)),
         ["unfinished: migration"] = () => Stacked(Up, Up, Up).WithHosts(h => h with { Operations = [new MigrationRecord(["e=10.0.1.1"])] }),
         ["unfinished: restore of objects"]
@@ -365,6 +369,14 @@ internal static class Casebook
             Kubelet = new("v1.32.1", [], []) { HostName = host.Member.Name },
             FileChecks = [DetailedFacts.File(Healthy, host, "/etc/kubernetes/pki/etcd/peer.key", "the mode is 0644, not 0600")],
         });
+
+    private static ClusterFacts WithBackupScript(int revision)
+    {
+        EtcdBackupScheduleSettings schedule = new();
+        BackupTimerState timer = new(IsEnabled: true, HasFailed: false, null, []) { Settings = schedule, ScriptRevision = revision };
+        ClusterFacts facts = Healthy with { Topology = Healthy.Topology with { BackupSchedule = schedule } };
+        return facts.WithHosts(h => h with { BackupTimer = timer, AppliedSettings = h.AppliedSettings with { Schedule = schedule } });
+    }
 
     private static ClusterFacts FailingBackups()
     {

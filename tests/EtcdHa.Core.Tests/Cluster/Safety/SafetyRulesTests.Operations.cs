@@ -22,6 +22,17 @@ public sealed partial class SafetyRulesTests
     private delegate EtcdHaException? Rule(ClusterFacts facts, ChangeRequest request);
 
     [Fact]
+    public void An_unknown_operation_on_one_host_stops_every_change_but_a_backup_a_start_and_a_restore()
+    {
+        ClusterFacts facts = With(Healthy(), Host(Three, 2) with { Operations = [new UnknownRecord("Future")] });
+
+        AssertRefuses(UnfinishedRule.CheckUnknown, facts, "OperationUnknown", AllBut(Auxiliary, ScheduleBackups, Restore));
+        Assert.Equal("OperationUnknown", SafetyRules.Refusal(facts, new RestartRequest(Three.Members))?.ErrorId);
+        Assert.Null(SafetyRules.Refusal(facts, new StartRequest(Three.Members)));
+        Assert.Null(SafetyRules.Refusal(facts, new RestoreObjectsRequest()));
+    }
+
+    [Fact]
     public void A_quorum_of_members_without_data_is_not_started()
     {
         ClusterOperation[] harmless = [Auxiliary, ConfigureClients, ScheduleBackups, UninstallCluster, Restore, Migrate];

@@ -133,15 +133,17 @@ public sealed class DriftReaderTests
 
     private static EtcdFileCheck Row(ClusterFacts facts, string path) => facts.Hosts[0].FileChecks.Single(f => f.Path == path);
 
-    private static async Task<TestCluster> BuiltAsync()
+    internal static async Task<TestCluster> BuiltAsync()
     {
         TestCluster cluster = await TestCluster.CreateAsync();
         await InstallPlannerTests.TakeSingleStepsAsync(cluster);
-
-        // The process that stands for the restarted kubelet is older than the files.
-        Assert.Equal(0, TestHost.Run("touch", "-d", "1 hour ago", cluster.Host[DropIn], cluster.Host["/etc/kubernetes/kubelet-etcd.yaml"]));
+        AgeKubeletFiles(cluster);
         return cluster;
     }
+
+    // The process that stands for the restarted kubelet is older than the files.
+    internal static void AgeKubeletFiles(TestCluster cluster) => Assert.Equal(
+        0, TestHost.Run("touch", "-d", "1 hour ago", cluster.Host[DropIn], cluster.Host["/etc/kubernetes/kubelet-etcd.yaml"]));
 
     private static void InstallCrictl(TestHost host)
         => host.Install(
@@ -149,7 +151,7 @@ public sealed class DriftReaderTests
 
     private static string Html(ClusterFacts facts) => ReportHtml.Write(ClusterStatus.Of(facts), "ada on ws1", "1.2.3");
 
-    private static async Task<ClusterFacts> ReadAsync(TestCluster cluster)
+    internal static async Task<ClusterFacts> ReadAsync(TestCluster cluster)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
         ClusterContext context = cluster.Context();

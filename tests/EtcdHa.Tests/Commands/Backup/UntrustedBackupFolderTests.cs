@@ -33,7 +33,10 @@ public sealed class UntrustedBackupFolderTests : CommandTest
         string record = Path.Combine(WriteBackup("bad"), "backup.json");
         File.WriteAllText(record, $"{File.ReadAllText(record)[..^1]}, {field} }}");
 
-        Assert.Contains("good", One<EtcdBackup>("Get-EtcdBackup .").Path, StringComparison.Ordinal);
+        EtcdBackup[] backups = All<EtcdBackup>("Get-EtcdBackup .");
+
+        Assert.Equal([false, true], backups.Select(backup => backup.Problem is not null));
+        Assert.Contains("good", backups[0].Path, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -41,20 +44,20 @@ public sealed class UntrustedBackupFolderTests : CommandTest
     {
         File.AppendAllText(Path.Combine(WriteBackup("large"), "backup.json"), new string(' ', 2 << 20));
 
-        Assert.Empty(All<EtcdBackup>("Get-EtcdBackup ."));
+        Wording.Mentions(One<EtcdBackup>("Get-EtcdBackup .").Problem, "larger than");
     }
 
     [Theory]
     [InlineData(".db")]
-    [InlineData(".cluster/backup.json")]
-    public void A_link_in_a_backup_folder_is_not_followed(string ending)
+    [InlineData(".cluster/backup.json", "backup.json is behind a symbolic link")]
+    public void A_link_in_a_backup_folder_is_not_followed(string ending, params string[] problems)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Creating a link needs a privilege.");
         string file = Path.ChangeExtension(WriteBackup("linked"), null) + ending;
         File.Move(file, Folder["local"]);
         File.CreateSymbolicLink(file, Folder["local"]);
 
-        Assert.Empty(All<EtcdBackup>("Get-EtcdBackup ."));
+        Assert.Equal(problems, All<EtcdBackup>("Get-EtcdBackup .").Select(backup => backup.Problem));
     }
 
     // Returns the folder NAME.cluster.
