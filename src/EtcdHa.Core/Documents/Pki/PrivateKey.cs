@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Formats.Asn1;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
@@ -78,6 +79,30 @@ internal sealed class PrivateKey : IDisposable
         }
 
         return null;
+    }
+
+    /// <summary>Whether a PEM file starts with an unencrypted ML-DSA key.</summary>
+    public static bool IsMLDsa(ReadOnlySpan<byte> pem)
+    {
+        if (!PemEncoding.TryFindUtf8(pem, out PemFields block))
+        {
+            return false;
+        }
+
+        byte[] der = new byte[block.DecodedDataLength];
+        try
+        {
+            Base64.DecodeFromUtf8(pem[block.Base64Data], der, out _, out _);
+            return AlgorithmNames.Of(AlgorithmOfPkcs8(der)).StartsWith("ML-DSA", StringComparison.Ordinal);
+        }
+        catch (AsnContentException)
+        {
+            return false;
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(der);
+        }
     }
 
     /// <summary>Exports the key in PEM as kubeadm does (PKCS#1 or SEC1). The caller must zero the result.</summary>

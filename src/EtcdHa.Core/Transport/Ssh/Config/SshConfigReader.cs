@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
 internal interface ISshConfigFiles
@@ -17,7 +19,7 @@ internal interface ISshConfigFiles
 /// Reads the ssh_config(5) settings that determine where and how to connect to a host. All file access goes through
 /// <see cref="ISshConfigFiles"/>. This folder parses and matches ssh_config as OpenSSH does.
 /// </summary>
-internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery query)
+internal sealed partial class SshConfigReader(ISshConfigFiles files, SshConfigQuery query)
 {
     // The Include depth limit of OpenSSH (readconf.c, READCONF_MAX_DEPTH). The limit also stops a file that includes itself.
     private const int MaximumDepth = 16;
@@ -189,11 +191,14 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
 
         foreach (string argument in line.Arguments)
         {
-            if (ExpandInclude(argument, value) is not { } expanded)
+            // ssh skips such a path too.
+            if (Variable().Matches(argument).Any(variable => query.Variable(variable.Groups[1].Value) is null))
             {
+                _config.Notices.Add($"{value.Location}: {argument} is not included, because an environment variable is not set");
                 continue;
             }
 
+            string expanded = _config.ExpandPath(argument, value, Matcher.UserName, Matcher.Port);
             string pattern = Path.IsPathFullyQualified(expanded) ? expanded : Path.Combine(_folder, expanded);
             foreach (string path in files.Glob(pattern))
             {
@@ -209,17 +214,6 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         }
     }
 
-    // Like ssh, skip a path with a variable that is not set.
-    private string? ExpandInclude(string path, SshConfigValue value)
-    {
-        try
-        {
-            return _config.ExpandPath(path, value, Matcher.UserName, Matcher.Port);
-        }
-        catch (EtcdSshConfigException e)
-        {
-            _config.Notices.Add(e.Message);
-            return null;
-        }
-    }
+    [GeneratedRegex(@"\$\{([^}]*)\}")]
+    private static partial Regex Variable();
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
@@ -24,6 +25,7 @@ internal static partial class SshKeyFileText
             _ when start.StartsWith("-----BEGIN DSA PRIVATE KEY", StringComparison.Ordinal) => EtcdError.SshIdentityFileDsa,
             _ when SshCertificate.IsCertificate(type) => EtcdError.SshIdentityFileCertificate,
             _ when PublicKey(content) is not null => EtcdError.SshIdentityFilePublic,
+            _ when PrivateKey.IsMLDsa(content) => EtcdError.SshIdentityFileMLDsa,
             _ => KeyTypeRefusal(EmbeddedPublicKey(content)?.Type),
         };
 

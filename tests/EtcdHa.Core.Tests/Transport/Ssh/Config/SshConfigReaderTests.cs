@@ -109,6 +109,12 @@ public sealed class SshConfigReaderTests
         Assert.Equal("10.0.0.6", SshConfigReader.Read(Main, null, query, files).HostName);
     }
 
+    [Theory]
+    [InlineData("%z/team")]
+    [InlineData("${TEAM")]
+    public void An_Include_with_a_malformed_path_is_refused(string path)
+        => Assert.Equal("SshConfigInvalid", Assert.Throws<EtcdSshConfigException>(() => Read("Include " + path)).ErrorId);
+
     [Fact]
     public void A_recursive_Include_is_refused() =>
         Assert.Equal("SshConfigInvalid", Assert.Throws<EtcdSshConfigException>(() => Read("Include config config")).ErrorId);

@@ -55,6 +55,15 @@ public sealed class SshKeyFilesTests : IDisposable
         static byte[] Field(string text) => [0, 0, 0, (byte)text.Length, .. Encoding.ASCII.GetBytes(text)];
     }
 
+    [Fact]
+    public void An_ML_DSA_key_in_PKCS8_format_is_refused_by_name()
+    {
+        byte[] key = PrivateKeyInfoFactory.CreatePrivateKeyInfo(MLDsaPrivateKeyParameters.FromSeed(MLDsaParameters.ml_dsa_65, Seed))
+            .GetEncoded();
+
+        Assert.Equal("SshIdentityFileMLDsa", SshKeyFiles.Read(Write("PRIVATE KEY", key)).Problem?.ErrorId);
+    }
+
     private string Write(string label, byte[] content)
     {
         string path = Path.Combine(_folder.FullName, "key");
