@@ -25,6 +25,11 @@ internal static class V2LogRule
             + ShellScript.Load("v2-log.sh"),
         answer => answer.Value("v2-log") is not null);
 
-    public static EtcdClusterException Refusal(Version desired, params IEnumerable<EtcdMember> members)
-        => new(EtcdError.UpgradeCrashesOnLog, desired, string.Join(", ", members), EtcdAdvisories.RecommendedFor(desired));
+    /// <param name="topology">It has the desired Kubernetes version.</param>
+    public static EtcdClusterException Refusal(EtcdTopology topology, Version desired, params IEnumerable<EtcdMember> members)
+    {
+        string advised = $"{EtcdAdvisories.RecommendedFor(desired)}";
+        string? kubernetes = VersionGate.NearestKubernetes(topology with { ImageTag = advised });
+        return new(EtcdError.UpgradeCrashesOnLog, desired, string.Join(", ", members), advised, kubernetes);
+    }
 }

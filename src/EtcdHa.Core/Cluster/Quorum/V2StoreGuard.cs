@@ -27,7 +27,7 @@ internal sealed class V2StoreGuard(
 
         if (await V2LogRule.ReplaysAsync(hosts, topology, pending.Member, cancellationToken))
         {
-            throw V2LogRule.Refusal(desired, pending.Member);
+            throw V2LogRule.Refusal(topology, desired, pending.Member);
         }
     }
 

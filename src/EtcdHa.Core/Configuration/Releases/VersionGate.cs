@@ -115,10 +115,13 @@ internal static class VersionGate
         string tag = isKnown ? $"image tag {EtcdImage.TagOf(topology with { ImageTag = null })}"
             : "the etcd image tag that 'kubeadm config images list' prints";
         string own = $"Kubernetes {topology.KubernetesVersion} with {tag}";
-        KubernetesRelease? nearest = ByDistance(topology)
-            .FirstOrDefault(r => Conflict(topology with { KubernetesVersion = r.Newest.ToString() }) is null);
-        return nearest is null ? own : $"{own}, or Kubernetes {nearest.Newest} with image tag {topology.ImageTag}";
+        return NearestKubernetes(topology) is { } nearest ? $"{own}, or Kubernetes {nearest} with image tag {topology.ImageTag}" : own;
     }
+
+    /// <summary>Returns the closest Kubernetes version whose manifest works with the topology's etcd; null if there is none.</summary>
+    public static string? NearestKubernetes(EtcdTopology topology)
+        => ByDistance(topology).Select(r => r.Newest.ToString()).Prepend(topology.KubernetesVersion)
+            .FirstOrDefault(version => Conflict(topology with { KubernetesVersion = version }) is null);
 
     private static IOrderedEnumerable<KubernetesRelease> ByDistance(EtcdTopology topology)
     {

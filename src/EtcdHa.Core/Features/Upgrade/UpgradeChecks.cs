@@ -50,7 +50,14 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         yield return Row(
             UpgradeCheckKind.Version, Versions(view),
             Running(view).Select(m => m.Version).Distinct().Count() > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
-        yield return DowngradeRefusal(version) ?? CrashRefusal(version) ?? Row(
+        if (CrashRefusal(version) is { } crash)
+        {
+            // The other checks would advise how to reach this version.
+            yield return crash;
+            yield break;
+        }
+
+        yield return DowngradeRefusal(version) ?? Row(
             UpgradeCheckKind.UpgradePath, upgrade.Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return CheckArguments();
         if (Now.ImageDigest is not null && desired.ImageDigest is null)
@@ -152,7 +159,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
     private UpgradeCheck? CrashRefusal(Version version)
     {
         bool wouldCrash = _oldest?.Minor <= EtcdUpgrade.LastWithV2Store && V2LogRule.Applies(_oldest, version);
-        return wouldCrash ? Row(UpgradeCheckKind.UpgradePath, V2LogRule.Refusal(version, Now.Members)) : null;
+        return wouldCrash ? Row(UpgradeCheckKind.UpgradePath, V2LogRule.Refusal(desired, version, Now.Members)) : null;
     }
 
     // The cluster may have left etcd 3.5 in an earlier run.
@@ -166,7 +173,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         EtcdMember[] changed = [.. Running(view).Where(m => V2LogRule.Applies(m.Version, version)).Select(m => m.Member)];
         bool[] replays = await Task.WhenAll(changed.Select(member => V2LogRule.ReplaysAsync(hosts, Now, member, cancellationToken)));
         EtcdMember[] crashing = [.. changed.Where((_, index) => replays[index])];
-        return crashing.Length == 0 ? [] : [Row(UpgradeCheckKind.UpgradePath, V2LogRule.Refusal(version, crashing))];
+        return crashing.Length == 0 ? [] : [Row(UpgradeCheckKind.UpgradePath, V2LogRule.Refusal(desired, version, crashing))];
     }
 
     private async Task<IReadOnlyList<UpgradeCheck>> CheckWithEtcdAsync(IEtcdClusterClient health, CancellationToken cancellationToken)

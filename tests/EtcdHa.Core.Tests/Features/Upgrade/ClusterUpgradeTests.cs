@@ -54,6 +54,23 @@ public sealed class ClusterUpgradeTests
         Assert.Equal(isRefused, path.Remedy.Contains("-EtcdVersion 3.7.5", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("3.7.3", null, "v1.34.13")]
+    [InlineData(null, "v1.38.0", "v1.38.0")]
+    public void The_refusal_of_a_release_that_would_crash_has_one_remedy_and_it_works(string? etcd, string? kubernetes, string advised)
+    {
+        EtcdTopology old = Topology with { KubernetesVersion = "v1.33.13" };
+
+        UpgradeCheck refusal = Assert.Single(Errors(etcd, kubernetes));
+
+        Wording.Mentions(refusal.Remedy, $"-EtcdVersion 3.7.5 -KubernetesVersion {advised}");
+        Assert.Empty(Errors("3.7.5", advised));
+
+        IEnumerable<UpgradeCheck> Errors(string? etcd, string? kubernetes)
+            => new ClusterUpgrade(View(old, "3.5.32", "3.5.32", "3.5.32"), UpgradePath.Desired(old, etcd, kubernetes), "/staging")
+                .Checks.Evaluate().Where(check => check.Severity == EtcdCheckSeverity.Error);
+    }
+
     [Fact]
     public void An_upgrade_never_passes_through_a_release_that_crashes_on_the_log_of_etcd_3_5()
     {
