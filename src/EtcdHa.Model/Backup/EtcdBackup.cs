@@ -78,7 +78,7 @@ public sealed record EtcdBackup : ICompactJson
     public bool? IsCopied { get; init; }
 
     /// <summary>
-    /// Why the backup's description, backup.json, cannot be read; null if it can. Such a backup is not verified, and its cluster and time
+    /// Why the backup's description cannot be read; null if it can. Such a backup is not verified, and its cluster and time
     /// come from its file name. EtcdHa never deletes it, and restores it only if you name its file.
     /// </summary>
     public string? Problem { get; internal init; }

@@ -27,6 +27,7 @@ public sealed class NewerFormatTests : CommandTest
     [InlineData("\"timeline\": \"9aa9dc669b7c236e", "\"timeline\": \"1,9aa9dc669b7c236e:merge:3", "timeline", "update")]
     [InlineData("\"source\":", "\"origin\":", "backup.json", "update")]
     [InlineData("\"source\":", "\"source\"", "not valid JSON")]
+    [InlineData("\"path\":", "\"apiVersion\": \"\\ud800\", \"path\":", "not valid JSON")]
     public void A_backup_whose_description_cannot_be_read_is_listed_last_with_the_reason(string old, string edit, params string[] reason)
     {
         Edit(Newer, "backup.json", old, edit);
@@ -66,14 +67,18 @@ public sealed class NewerFormatTests : CommandTest
         Assert.Equal(2, All<EtcdBackup>("Get-EtcdBackup backups").Length);
     }
 
-    [Fact]
-    public void A_restore_from_a_folder_does_not_pass_over_a_newer_backup_whose_description_cannot_be_read()
+    // The hosts name their copies after the cluster ID.
+    [Theory]
+    [InlineData("prod")]
+    [InlineData("9aa9dc669b7c236e")]
+    public void A_restore_from_a_folder_does_not_pass_over_a_newer_backup_whose_description_cannot_be_read(string prefix)
     {
         Edit(Newer, "backup.json", "\"source\":", "\"origin\":");
+        Run($"@(Get-Item backups/{Newer}.* -Exclude {prefix}*) | Rename-Item -NewName {{ $_.Name -replace '^prod', '{prefix}' }}");
 
         ErrorRecord error = Refusal($"{Restore} -BackupPath backups", "RestoreBackupUnreadable", "RestoreEtcdCluster");
 
-        Wording.Mentions(error.Exception.Message, Newer, "update");
+        Wording.Mentions(error.Exception.Message, Newer["prod".Length..], "update");
         Wording.Mentions(error.ErrorDetails.RecommendedAction, Older);
     }
 
@@ -101,11 +106,11 @@ public sealed class NewerFormatTests : CommandTest
     }
 
     [Fact]
-    public void A_backup_with_a_newer_topology_is_incomplete_and_a_rebuild_says_to_update_the_module()
+    public void A_backup_with_a_newer_topology_is_listed_with_the_reason_and_a_rebuild_says_to_update_the_module()
     {
         Edit(Older, "topology.yaml", "etcdha/v1", "etcdha/v2");
 
-        Assert.False(One<EtcdBackup>($"Get-EtcdBackup backups/{Older}.db").IsComplete);
+        Wording.Mentions(One<EtcdBackup>($"Get-EtcdBackup backups/{Older}.db").Problem, "topology.yaml", "update");
         Refusal($"{Restore} -BackupPath backups/{Older}.db", "TopologyFileNewer", "RestoreEtcdCluster");
     }
 
@@ -119,7 +124,8 @@ public sealed class NewerFormatTests : CommandTest
 
         ErrorRecord error = Refusal($"Import-EtcdTopology backups/{Older}.cluster/topology.yaml", "TopologyFileNewer", "ImportEtcdTopology");
 
-        Wording.Mentions(error.ErrorDetails.RecommendedAction, "Update");
+        // The status shows only the message.
+        Wording.Mentions(error.Exception.Message, "update the module");
     }
 
     [Fact]

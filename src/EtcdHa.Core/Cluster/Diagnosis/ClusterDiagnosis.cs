@@ -16,7 +16,6 @@ internal static class ClusterDiagnosis
         NotCheckedFindings.FindFailedProxies,
         NotCheckedFindings.FindIncompleteStatus,
         AccessFindings.FindLockedHosts,
-        UnfinishedFindings.FindUnknownOperations,
 
         // Causes on the hosts
         MountFindings.FindUnmountedDisks,
@@ -57,6 +56,7 @@ internal static class ClusterDiagnosis
         QuorumFindings.FindDisconnectedPeers,
 
         // Dangers to a running cluster
+        UnfinishedFindings.FindUnknownOperations,
         HostFindings.FindDangerousSettings,
         HostFindings.FindEnabledBootstrap,
         DataFindings.FindDatabaseProblems,

@@ -89,6 +89,8 @@ internal static class Questions
         new(Answer.SnapshotIsOfThisCluster, "this cluster is meant to replace the cluster {0}, whose members were at {1}");
     public static readonly Question SnapshotIsOfThisCluster =
         new(Answer.SnapshotIsOfThisCluster, "the snapshot is from this cluster, not from a test copy (its members were at {0})");
+    public static readonly Question UndescribedBackupIsWanted =
+        new(Answer.SnapshotIsOfThisCluster, "you know that {0} is the right backup, although its description cannot be read");
 
     public static readonly Question OutageIsAcceptable = new(Answer.OutageIsAcceptable, "an outage is acceptable");
 

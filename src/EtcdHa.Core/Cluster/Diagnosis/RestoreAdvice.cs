@@ -437,6 +437,11 @@ internal static class RestoreAdvice
             restore = AddLoss(facts, restore, writes);
         }
 
+        if (copy is SnapshotCopy { Snapshot.DescriptionProblem: not null })
+        {
+            restore = restore.If(Questions.UndescribedBackupIsWanted.About(Path.GetFileName(copy.Path)));
+        }
+
         if (copy is SnapshotCopy { Relation: Relation.Unknown } unidentified)
         {
             return AskWhoseSnapshotItIs(unidentified, restore);

@@ -80,7 +80,7 @@ internal static class UnfinishedRule
     /// <summary>Any change could conflict with an unknown operation. But refusing a backup, a start or a restore does more harm.</summary>
     public static EtcdHaException? CheckUnknown(ClusterFacts facts, ChangeRequest request)
     {
-        bool isAllowed = request is StartRequest or RestoreObjectsRequest || request.Operation is Restore or ScheduleBackups or Auxiliary;
+        bool isAllowed = request is StartRequest or RestoreObjectsRequest || request.Operation is Restore or Auxiliary;
         return isAllowed || UnknownOperations(facts) is not { } files ? null
             : new EtcdClusterException(EtcdError.OperationUnknown, facts.Topology, files) { Subject = facts.Topology };
     }

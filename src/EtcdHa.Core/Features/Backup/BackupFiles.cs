@@ -157,12 +157,25 @@ internal sealed partial class BackupFiles(string snapshotPath)
             return null;
         }
 
-        if (ReadRecord(out string? problem) is not { } backup)
+        if (ReadText(RecordIn(Folder), out string? problem) is not { } json || BackupJson.TryRead(json, out problem) is not { } backup)
         {
-            return Undescribed(path, problem);
+            return Undescribed(path, RecordIn(Folder), problem);
         }
 
-        EtcdTopology? topology = TryReadTopology();
+        EtcdTopology? topology = null;
+        try
+        {
+            topology = ReadTopology()?.Unconfirmed;
+        }
+        catch (EtcdHaException e) when (e.Id == EtcdError.TopologyFileNewer)
+        {
+            return Undescribed(path, TopologyIn(Folder), "is from a newer version of EtcdHa. To use it, update the module");
+        }
+        catch (EtcdHaException)
+        {
+            // MissingFiles lists the topology, and a rebuild reports the reason.
+        }
+
         IEnumerable<EtcdMember> staticPods = topology is null || topology.ManagedBy == EtcdManager.Systemd ? [] : topology.Members;
         string[] expected = [CaIn(Folder), .. staticPods.Select(m => ManifestIn(Folder, m.Name))];
         string[] withoutTopology = topology is null ? [TopologyIn(Folder)] : [];
@@ -277,14 +290,8 @@ internal sealed partial class BackupFiles(string snapshotPath)
     [GeneratedRegex(@"\A(?<cluster>.+)-(?<time>[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{6}Z)-r")]
     private static partial Regex GivenName();
 
-    /// <summary>Returns the cluster as it is written in the file's name; empty if the file has been renamed.</summary>
-    public static string ClusterInName(string path) => GivenName().Match(Path.GetFileName(path)).Groups["cluster"].Value;
-
-    private EtcdBackup? ReadRecord(out string? problem)
-        => ReadText(RecordIn(Folder), out problem) is { } json ? BackupJson.TryRead(json, out problem) : null;
-
     // Only the file's name is left to say whose backup it is, and from when.
-    private EtcdBackup Undescribed(string path, string? problem)
+    private static EtcdBackup Undescribed(string path, string unreadable, string? problem)
     {
         FileInfo file = new(path);
         GroupCollection name = GivenName().Match(file.Name).Groups;
@@ -297,8 +304,8 @@ internal sealed partial class BackupFiles(string snapshotPath)
             Time = hasTime ? time : file.LastWriteTimeUtc,
             Source = "",
             Snapshot = new() { Path = path, Length = file.Length, Sha256 = "", IsUnread = true },
-            MissingFiles = [RecordIn(Folder)],
-            Problem = $"backup.json {problem}",
+            MissingFiles = [unreadable],
+            Problem = $"{Path.GetFileName(unreadable)} {problem}",
         };
     }
 
@@ -306,18 +313,6 @@ internal sealed partial class BackupFiles(string snapshotPath)
     /// <exception cref="EtcdHaException">The topology is invalid, or from a newer version.</exception>
     public BackupTopology? ReadTopology()
         => ReadText(TopologyIn(Folder), out _) is { } yaml ? BackupTopology.Read(yaml, TopologyIn(Folder)) : null;
-
-    private EtcdTopology? TryReadTopology()
-    {
-        try
-        {
-            return ReadTopology()?.Unconfirmed;
-        }
-        catch (EtcdHaException)
-        {
-            return null;
-        }
-    }
 
     /// <summary>Returns null if the saved CA file is missing or unusable.</summary>
     public string? ReadCa() => ReadText(CaCertificatePath, out _);

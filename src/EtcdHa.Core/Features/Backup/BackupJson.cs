@@ -40,18 +40,20 @@ internal static class BackupJson
     public static EtcdBackup? TryRead(string json, out string? problem)
     {
         JsonElement root;
+        string version;
         try
         {
             root = JsonElement.Parse(json);
+            version = root.TryGetProperty("apiVersion", out JsonElement field) ? field.ToString() : "";
         }
-        catch (JsonException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
+            // The second exception is for a value that is no object, and for a text that is not valid Unicode.
             problem = "is not valid JSON";
             return null;
         }
 
-        if (root.ValueKind == JsonValueKind.Object && root.TryGetProperty("apiVersion", out JsonElement version)
-            && TopologyFile.IsNewer(version.ToString()))
+        if (TopologyFile.IsNewer(version))
         {
             problem = $"has the format {version} of a newer version of EtcdHa. To use it, update the module";
             return null;

@@ -45,8 +45,14 @@ internal sealed record BackupChoice(string ClusterName, Func<string, CommandLine
             throw Unreadable(others[0], alternative: null);
         }
 
+        // A file's name does not rule out this cluster, because the hosts name their copies after its ID. Its time has whole seconds.
         EtcdBackup best = described.Single(backup => backup.Path == path);
-        return others.FirstOrDefault(other => MayBeBetter(other, best)) is { } rival ? throw Unreadable(rival, best) : path;
+        if (others.FirstOrDefault(other => other.Time.AddSeconds(1) > best.Time) is { } rival)
+        {
+            throw Unreadable(rival, best);
+        }
+
+        return path;
     }
 
     /// <summary>Refuses a backup that the operator has not named, unless its description can be read.</summary>
@@ -105,14 +111,6 @@ internal sealed record BackupChoice(string ClusterName, Func<string, CommandLine
         IEnumerable<EtcdBackup> choices = best.Count > 0 ? best : verified.DistinctBy(backup => TimelineOf(backup)?.Name);
         throw new EtcdStagingException(
             EtcdError.RestoreTimelineAmbiguous, folder, ClusterName, Message.Join(choices.Select(DescribeChoice)));
-    }
-
-    // Only the names are left to compare, and their times have whole seconds. A file that was renamed may be of any cluster.
-    private static bool MayBeBetter(EtcdBackup undescribed, EtcdBackup best)
-    {
-        string[] clusters = [BackupFiles.ClusterInName(undescribed.Path), BackupFiles.ClusterInName(best.Path)];
-        bool mayBeOfCluster = clusters[0] == clusters[1] || clusters.Contains("");
-        return mayBeOfCluster && undescribed.Time.AddSeconds(1) > best.Time;
     }
 
     private EtcdStagingException Unreadable(EtcdBackup backup, EtcdBackup? alternative)

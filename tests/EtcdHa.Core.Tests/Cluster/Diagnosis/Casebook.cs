@@ -158,6 +158,17 @@ internal static class Casebook
         {
             Snapshots = [new(ModelFacts.Snapshot(Healthy.Topology, "/prod/old.db", 900) with { ClusterUid = ModelFacts.OtherUid })],
         },
+        ["copies: the newest backup has an unreadable description"] = () => External(Wiped, Wiped, Wiped) with
+        {
+            Snapshots =
+            [
+                .. Healthy.Snapshots,
+                new(ModelFacts.Snapshot(Healthy.Topology, "/prod/new.db", 90) with { ClusterUid = ModelFacts.Uid })
+                {
+                    DescriptionProblem = "backup.json is empty",
+                },
+            ],
+        },
         ["copies: the data was moved aside by hand"] = MovedAside,
         ["copies: a scheduled backup is newer than the folder"] = () => WithFirstHost(External(Wiped, Wiped, Wiped), host => host with
         {
@@ -188,6 +199,8 @@ internal static class Casebook
         ["unfinished: upgrade"] = () => ModelFacts.Of(new([Up, Up, Up], Unfinished.UpgradeHoldsLast)),
         ["unfinished: CA rotation with a member down"] = () => ModelFacts.Of(new([Up, Up, Exited], Unfinished.CaRotationHere)),
         ["unfinished: operation of a newer version"] = () => Healthy.WithHosts(h => h with { Operations = [new UnknownRecord("Future")] }),
+        ["unfinished: operation of a newer version, and no quorum"]
+            = () => External(Up, Stopped, Stopped).WithHosts(h => h with { Operations = [new UnknownRecord("Future")] }),
         ["backup script of an older version"] = () => WithBackupScript(BackupScript.Revision - 1),
         ["backup script of a newer version"] = () => WithBackupScript(BackupScript.Revision + 1),
         ["unfinished: repair"] = () => ModelFacts.Of(new([Up, Up, Blank with { Role = Role.Learner }], Unfinished.Repair)),

@@ -26,7 +26,7 @@ public sealed partial class SafetyRulesTests
     {
         ClusterFacts facts = With(Healthy(), Host(Three, 2) with { Operations = [new UnknownRecord("Future")] });
 
-        AssertRefuses(UnfinishedRule.CheckUnknown, facts, "OperationUnknown", AllBut(Auxiliary, ScheduleBackups, Restore));
+        AssertRefuses(UnfinishedRule.CheckUnknown, facts, "OperationUnknown", AllBut(Auxiliary, Restore));
         Assert.Equal("OperationUnknown", SafetyRules.Refusal(facts, new RestartRequest(Three.Members))?.ErrorId);
         Assert.Null(SafetyRules.Refusal(facts, new StartRequest(Three.Members)));
         Assert.Null(SafetyRules.Refusal(facts, new RestoreObjectsRequest()));
