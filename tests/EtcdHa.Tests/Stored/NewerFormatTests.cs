@@ -122,7 +122,8 @@ public sealed class NewerFormatTests : CommandTest
     {
         Edit(Older, "topology.yaml", "etcdha/v1", version);
 
-        ErrorRecord error = Refusal($"Import-EtcdTopology backups/{Older}.cluster/topology.yaml", "TopologyFileNewer", "ImportEtcdTopology");
+        ErrorRecord error =
+            Refusal($"Import-EtcdTopology backups/{Older}.cluster/topology.yaml", "TopologyFileNewer", "ImportEtcdTopology");
 
         // The status shows only the message.
         Wording.Mentions(error.Exception.Message, "update the module");
