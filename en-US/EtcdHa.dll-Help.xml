@@ -33828,7 +33828,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 4: Downgrade to the previous minor version ----------</maml:title>
-        <dev:code>Update-EtcdCluster ./etcd.yaml -EtcdVersion 3.5.36 -Downgrade</dev:code>
+        <dev:code>Update-EtcdCluster ./etcd.yaml -EtcdVersion 3.5.37 -Downgrade</dev:code>
         <dev:remarks>
           <maml:para>Downgrades all members from etcd 3.6 to 3.5 and keeps their data.</maml:para>
           <maml:para></maml:para>

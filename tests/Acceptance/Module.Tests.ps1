@@ -30,7 +30,7 @@ Describe 'The module' -Tag Core {
     }
 
     It 'completes the Kubernetes versions and key algorithms' {
-        (TabExpansion2 'New-EtcdTopology -KubernetesVersion v1.36').CompletionMatches.CompletionText | Should -Contain 'v1.36.6'
+        (TabExpansion2 'New-EtcdTopology -KubernetesVersion v1.36').CompletionMatches.CompletionText | Should -Contain 'v1.36.8'
         (TabExpansion2 'New-EtcdTopology -EncryptionAlgorithm E').CompletionMatches | Should -Not -BeNullOrEmpty
     }
 }

@@ -55,7 +55,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Downgrade to the previous minor version</summary>
-/// <code>Update-EtcdCluster ./etcd.yaml -EtcdVersion 3.5.36 -Downgrade</code>
+/// <code>Update-EtcdCluster ./etcd.yaml -EtcdVersion 3.5.37 -Downgrade</code>
 /// <para>Downgrades all members from etcd 3.6 to 3.5 and keeps their data.</para>
 /// </example>
 /// <example>
