@@ -15,25 +15,30 @@ public sealed class OtherVersionOnHostTests
     // The schedule of the stored example.
     private static readonly EtcdBackupScheduleSettings Schedule = new() { Interval = TimeSpan.FromHours(4), KeepLast = 5 };
 
-    [Theory]
-    [InlineData("Future", true)]
-    [InlineData("future-kind_2", true)]
-    [InlineData("1", true)]
-    [InlineData("Other", true)]
-    [InlineData(".new", false)]
-    [InlineData("Upgrade.tmp", false)]
-    [InlineData("Upgrade~", false)]
-    public async Task An_unfinished_operation_of_an_unknown_kind_stops_a_change_and_names_its_file(string name, bool counts)
+    [Fact]
+    public async Task An_unfinished_operation_of_an_unknown_kind_stops_a_change_but_a_temporary_file_does_not()
     {
         await using TestCluster cluster = await DriftReaderTests.BuiltAsync();
-        string path = $"{OperationRecord.Folder}/{name}";
-        cluster.Host.Write(path, "{}\n");
+        foreach (string name in (string[])[".new", "Upgrade.tmp", "Upgrade~"])
+        {
+            cluster.Host.Write($"{OperationRecord.Folder}/{name}", "{}\n");
+        }
 
-        ClusterFacts facts = await DriftReaderTests.ReadAsync(cluster);
+        Assert.Null(await RefusalAsync());
+        foreach (string name in (string[])["Future", "future-kind_2", "1", "Other"])
+        {
+            string path = $"{OperationRecord.Folder}/{name}";
+            cluster.Host.Write(path, "{}\n");
 
-        EtcdHaException? refusal = SafetyRules.Refusal(facts, new(ClusterOperation.Install, cluster.Topology.Members));
-        Assert.Equal(counts ? "OperationUnknown" : null, refusal?.ErrorId);
-        Assert.Equal(counts, refusal?.Message.Contains(path, StringComparison.Ordinal) == true);
+            EtcdHaException? refusal = await RefusalAsync();
+
+            Assert.Equal("OperationUnknown", refusal?.ErrorId);
+            Wording.Mentions(refusal!.Message, path);
+            File.Delete(cluster.Host[path]);
+        }
+
+        async Task<EtcdHaException?> RefusalAsync()
+            => SafetyRules.Refusal(await DriftReaderTests.ReadAsync(cluster), new(ClusterOperation.Install, cluster.Topology.Members));
     }
 
     [Fact]
