@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
@@ -29,6 +30,28 @@ internal static class Pem
         finally
         {
             CryptographicOperations.ZeroMemory(MemoryMarshal.AsBytes(text.AsSpan()));
+        }
+    }
+
+    /// <summary>Passes the label and the bytes of the first block to a function, and then zeroes the bytes.</summary>
+    /// <returns>Null if there is no block.</returns>
+    public static T? ReadSecret<T>(ReadOnlySpan<byte> pem, Func<string, byte[], T?> read)
+        where T : class
+    {
+        if (!PemEncoding.TryFindUtf8(pem, out PemFields block))
+        {
+            return null;
+        }
+
+        byte[] der = new byte[block.DecodedDataLength];
+        try
+        {
+            Base64.DecodeFromUtf8(pem[block.Base64Data], der, out _, out _);
+            return read(Encoding.ASCII.GetString(pem[block.Label]), der);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(der);
         }
     }
 

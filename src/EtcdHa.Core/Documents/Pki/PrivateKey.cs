@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Formats.Asn1;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
@@ -84,24 +83,14 @@ internal sealed class PrivateKey : IDisposable
     /// <summary>Whether a PEM file starts with an unencrypted ML-DSA key.</summary>
     public static bool IsMLDsa(ReadOnlySpan<byte> pem)
     {
-        if (!PemEncoding.TryFindUtf8(pem, out PemFields block))
-        {
-            return false;
-        }
-
-        byte[] der = new byte[block.DecodedDataLength];
         try
         {
-            Base64.DecodeFromUtf8(pem[block.Base64Data], der, out _, out _);
-            return AlgorithmNames.Of(AlgorithmOfPkcs8(der)).StartsWith("ML-DSA", StringComparison.Ordinal);
+            string? algorithm = Pem.ReadSecret(pem, (_, der) => AlgorithmNames.Of(AlgorithmOfPkcs8(der)));
+            return algorithm?.StartsWith("ML-DSA", StringComparison.Ordinal) == true;
         }
         catch (AsnContentException)
         {
             return false;
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(der);
         }
     }
 

@@ -1,6 +1,4 @@
-using System.Buffers.Text;
-using System.Security.Cryptography;
-using System.Text;
+using EtcdHa.Core.Documents.Pki;
 using Org.BouncyCastle.Crypto;
 using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Security;
@@ -18,26 +16,12 @@ internal static class Pkcs8Ed25519
     /// <returns>Null if the file has another format.</returns>
     public static ED25519Key? Read(ReadOnlySpan<byte> content, string? passphrase)
     {
-        if (!PemEncoding.TryFindUtf8(content, out PemFields pem))
+        AsymmetricKeyParameter? key = Pem.ReadSecret(content, (label, der) => label switch
         {
-            return null;
-        }
-
-        byte[] der = new byte[pem.DecodedDataLength];
-        try
-        {
-            Base64.DecodeFromUtf8(content[pem.Base64Data], der, out _, out _);
-            AsymmetricKeyParameter? key = Encoding.ASCII.GetString(content[pem.Label]) switch
-            {
-                "PRIVATE KEY" => PrivateKeyFactory.CreateKey(der),
-                "ENCRYPTED PRIVATE KEY" => PrivateKeyFactory.DecryptKey(passphrase?.ToCharArray(), der),
-                _ => null,
-            };
-            return key is Ed25519PrivateKeyParameters ed25519 ? new ED25519Key(ed25519.GetEncoded()) : null;
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(der);
-        }
+            Pem.Pkcs8PrivateKey => PrivateKeyFactory.CreateKey(der),
+            "ENCRYPTED PRIVATE KEY" => PrivateKeyFactory.DecryptKey(passphrase?.ToCharArray(), der),
+            _ => null,
+        });
+        return key is Ed25519PrivateKeyParameters ed25519 ? new ED25519Key(ed25519.GetEncoded()) : null;
     }
 }
