@@ -16,12 +16,17 @@ internal static class RestartRule
             return new(EtcdError.MemberIdentityConflict, hostName, member.Name, string.Join(", ", changes)) { Subject = member };
         }
 
-        if (ValueRefusal(ManifestDifference.CommandOf(manifest) ?? [], VersionOf(manifest)) is { } unsupported)
+        if (VersionOf(manifest) is not { } desired)
+        {
+            return null;
+        }
+
+        if (ValueRefusal(ManifestDifference.CommandOf(manifest) ?? [], desired) is { } unsupported)
         {
             return unsupported;
         }
 
-        if (view is null || VersionOf(manifest) is not { } desired)
+        if (view is null)
         {
             return null;
         }

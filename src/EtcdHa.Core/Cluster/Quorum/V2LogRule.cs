@@ -16,14 +16,11 @@ internal static class V2LogRule
     public static async Task<bool> ReplaysAsync(
         ClusterHosts hosts, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
     {
+        string script = $"data={PosixShell.Quote(topology.DataDir)} wal={PosixShell.Quote(MemberItems.WalDirectory(topology, member))}\n"
+            + ShellScript.Load("v2-log.sh");
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
-        return await session.QueryAsync(Query(topology, member), cancellationToken);
+        return await session.QueryAsync(new HostQuery<bool>(script, answer => answer.Value("v2-log") is not null), cancellationToken);
     }
-
-    public static HostQuery<bool> Query(EtcdTopology topology, EtcdMember member) => new(
-        $"data={PosixShell.Quote(topology.DataDir)} wal={PosixShell.Quote(MemberItems.WalDirectory(topology, member))}\n"
-            + ShellScript.Load("v2-log.sh"),
-        answer => answer.Value("v2-log") is not null);
 
     /// <param name="topology">It has the desired Kubernetes version.</param>
     public static EtcdClusterException Refusal(EtcdTopology topology, Version desired, params IEnumerable<EtcdMember> members)
