@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
@@ -26,7 +28,6 @@ internal sealed partial class BackupFiles(string snapshotPath)
     private const string FolderExtension = ".cluster";
     private const string PartExtension = ".cluster.part";
     private const string KeepMarker = ".keep";
-    private const string TimeInName = "yyyy-MM-dd'T'HHmmss'Z'";
     private const int MaxTextLength = 1 << 20;
 
     /// <summary>The path of the snapshot without compression and encryption.</summary>
@@ -57,7 +58,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
     public static BackupFiles NewIn(string folder, EtcdBackup backup)
     {
         string cluster = string.Concat(backup.Cluster.Select(c => char.IsLetterOrDigit(c) || c is '.' or '_' ? c : '-')).TrimStart('.');
-        string time = backup.Time.UtcDateTime.ToString(TimeInName, CultureInfo.InvariantCulture);
+        string time = BackupNameTime.Format(backup.Time);
         string name = PortableName.Of(string.Create(CultureInfo.InvariantCulture, $"{cluster}-{time}-r{backup.Revision}"));
         name += backup.Snapshot.IsSalvaged ? "-salvaged" : "";
         var files = new BackupFiles(Path.Combine(folder, name + SnapshotExtension));
@@ -145,8 +146,15 @@ internal sealed partial class BackupFiles(string snapshotPath)
     }
 
     /// <summary>Returns the backup that a snapshot is part of; null if there is none, or if its files describe another snapshot.</summary>
-    public static EtcdBackup? Of(EtcdSnapshot snapshot)
-        => new BackupFiles(snapshot.Path).Read() is { Problem: null } backup && backup.Snapshot.Sha256 == snapshot.Sha256 ? backup : null;
+    public static EtcdBackup? Of(EtcdSnapshot snapshot) => Describe(snapshot).Backup;
+
+    /// <summary>Adds the backup that a snapshot is part of, or the reason why its description cannot be read.</summary>
+    public static SavedSnapshot Describe(EtcdSnapshot snapshot)
+    {
+        EtcdBackup? backup = new BackupFiles(snapshot.Path).Read();
+        bool isOfSnapshot = backup is { Problem: null } && backup.Snapshot.Sha256 == snapshot.Sha256;
+        return new(snapshot, isOfSnapshot ? backup : null) { DescriptionProblem = backup?.Problem };
+    }
 
     /// <summary>Returns null if the snapshot or <see cref="Folder"/> is missing.</summary>
     public EtcdBackup? Read()
@@ -295,13 +303,11 @@ internal sealed partial class BackupFiles(string snapshotPath)
     {
         FileInfo file = new(path);
         GroupCollection name = GivenName().Match(file.Name).Groups;
-        bool hasTime = DateTimeOffset.TryParseExact(
-            name["time"].Value, TimeInName, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time);
         return new()
         {
             Path = path,
             Cluster = TerminalText.Line(name["cluster"].Value),
-            Time = hasTime ? time : file.LastWriteTimeUtc,
+            Time = BackupNameTime.Parse(name["time"].Value) ?? file.LastWriteTimeUtc,
             Source = "",
             Snapshot = new() { Path = path, Length = file.Length, Sha256 = "", IsUnread = true },
             MissingFiles = [unreadable],

@@ -78,7 +78,7 @@ internal static class SnapshotSearch
 
             if (found.Integrity != EtcdSnapshotIntegrity.Invalid)
             {
-                usable.Add(new(found, BackupFiles.Of(found)) { DescriptionProblem = new BackupFiles(path).Read()?.Problem });
+                usable.Add(BackupFiles.Describe(found));
             }
             else if (HasSnapshotName(path)
                 || found.Findings.All(f => f.Fault is not (EtcdSnapshotFault.NotDatabase or EtcdSnapshotFault.NotEtcd)))

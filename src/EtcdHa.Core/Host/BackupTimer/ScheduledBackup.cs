@@ -36,8 +36,7 @@ internal sealed partial record ScheduledBackup(string Path, string ClusterId, Da
     private static ScheduledBackup? Parse(string path, string[] info)
     {
         GroupCollection name = Name().Match(path).Groups;
-        if (!DateTimeOffset.TryParseExact(
-            name["time"].Value, "yyyy-MM-dd'T'HHmmss'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
+        if (BackupNameTime.Parse(name["time"].Value) is not { } time)
         {
             return null;
         }

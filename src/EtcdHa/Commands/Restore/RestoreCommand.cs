@@ -114,7 +114,7 @@ public abstract class RestoreCommand : ProcedureCommand
         bool isPiped = file is not null && !isFromFolder && (_isBackupPiped || BackupPathAttribute.WasObject(BackupPath));
         if (isPiped)
         {
-            Choice(name).RequireDescribed(file!);
+            new BackupChoice(name, CommandWith).RequireDescribed(file!);
         }
 
         RestoreRequest request = Complete(new([])
