@@ -225,6 +225,45 @@ public sealed class LogSalvageTests : IDisposable
     }
 
     [Fact]
+    public void Of_two_updates_that_expect_the_same_revision_the_first_is_applied()
+    {
+        SalvagedFile result = SalvageAfter((etcd, revision) =>
+        {
+            PutIf(etcd, "contested", revision, "stored");
+            PutIf(etcd, "contested", revision, "refused");
+            PutIf(etcd, "contested", revision, "refused again");
+        });
+
+        Assert.Equal("stored", result.Keys["contested"].Value.ToStringUtf8());
+        Assert.Equal([FromLog], result.States["contested"]);
+    }
+
+    [Fact]
+    public void An_update_that_loses_against_a_deletion_does_not_keep_the_key()
+    {
+        SalvagedFile result = SalvageAfter((etcd, revision) =>
+        {
+            WriteIf(etcd, "contested", revision, new() { RequestDeleteRange = new() { Key = Bytes("contested") } });
+            PutIf(etcd, "contested", revision, "refused");
+        });
+
+        Assert.DoesNotContain("contested", result.Keys);
+    }
+
+    [Fact]
+    public void The_first_of_two_such_updates_is_not_applied_if_its_lease_may_be_missing()
+    {
+        SalvagedFile result = SalvageAfter((etcd, revision) =>
+        {
+            Assert.Throws<RpcException>(() => PutIf(etcd, "contested", revision, "refused", lease: 7));
+            PutIf(etcd, "contested", revision, "stored");
+        });
+
+        Assert.Equal("old", result.Keys["contested"].Value.ToStringUtf8());
+        Assert.Equal([PossiblyOutdated], result.States["contested"]);
+    }
+
+    [Fact]
     public void A_full_last_file_shows_that_the_end_of_the_log_is_missing()
     {
         using PlainEtcd etcd = new(_program, _folder["data"]);
@@ -356,12 +395,34 @@ public sealed class LogSalvageTests : IDisposable
     private static void ChangeAlarm(PlainEtcd etcd, AlarmAction action, AlarmType alarm)
         => etcd.Maintenance.Alarm(new() { Action = action, Alarm = alarm, MemberID = 1 });
 
-    private static long PutIf(PlainEtcd etcd, string key, long expected, string value) => etcd.Kv.Txn(new()
+    private static long PutIf(PlainEtcd etcd, string key, long expected, string value, long lease = 0)
+        => WriteIf(etcd, key, expected, new() { RequestPut = new() { Key = Bytes(key), Value = Bytes(value), Lease = lease } });
+
+    private static long WriteIf(PlainEtcd etcd, string key, long expected, RequestOp write) => etcd.Kv.Txn(new()
     {
         Compare = { new Compare { Key = Bytes(key), Target = Compare.Types.CompareTarget.Mod, ModRevision = expected } },
-        Success = { new RequestOp { RequestPut = new() { Key = Bytes(key), Value = Bytes(value) } } },
+        Success = { write },
     }).Header.Revision;
 
     private static long Put(PlainEtcd etcd, string key, string value, int seconds = 60)
         => etcd.Kv.Put(new() { Key = Bytes(key), Value = Bytes(value) }, deadline: DateTime.UtcNow.AddSeconds(seconds)).Header.Revision;
+
+    // The key "contested" is older than the log, and the tree is lost. So only a count of the revisions shows whether a write succeeded.
+    private SalvagedFile SalvageAfter(Action<PlainEtcd, long> writeContestedKey)
+    {
+        using PlainEtcd etcd = new(_program, _folder["data"]);
+        long contested = PutIf(etcd, "contested", 0, "old");
+        new KubernetesRequests(etcd, seed: 0).Create(100);
+        long revision = PutIf(etcd, "key", 0, "first");
+        byte[] database = etcd.ReadDatabase();
+        foreach (int page in WrittenDatabase.BranchesIn(database))
+        {
+            Array.Clear(database, page * WrittenDatabase.Page, WrittenDatabase.Page);
+        }
+
+        writeContestedKey(etcd, contested);
+        revision = PutIf(etcd, "key", revision, "second");
+        PutIf(etcd, "key", revision, "third");
+        return new(database, WrittenDatabase.Cut(etcd.ReadLog(), "recent"));
+    }
 }

@@ -97,6 +97,10 @@ internal sealed class WrittenDatabase
         return starts;
     }
 
+    /// <summary>Returns the numbers of the branch pages, also of the free ones.</summary>
+    public static int[] BranchesIn(byte[] database)
+        => [.. Enumerable.Range(0, database.Length / Page).Where(page => BitConverter.ToInt16(database, (page * Page) + 8) == 1)];
+
     /// <summary>A recent log has the last 40 % of the records, like that of a cluster whose older files were removed.</summary>
     public static byte[]? Cut(byte[] log, string kind)
     {
@@ -144,7 +148,7 @@ internal sealed class WrittenDatabase
         IEnumerable<int> lost = kind switch
         {
             "meta" => [0, 1],
-            "branches" => Enumerable.Range(2, pages - 2).Where(page => BitConverter.ToInt16(Database, (page * Page) + 8) == 1),
+            "branches" => BranchesIn(Database),
             "ten pages" => Enumerable.Range(0, 10).Select(_ => random.Next(2, pages)),
             "256 KiB" => Enumerable.Range(random.Next(2, Math.Max(3, pages - 64)), Math.Min(64, pages / 4)),
             _ => Enumerable.Range(0, pages * Page / unit).Where(_ => random.Next(2) == 0),

@@ -106,7 +106,8 @@ internal sealed class LogReplay
             writes.Clear();
         }
 
-        current.IsGuess |= writes.Count > 0 && _mayBeRefused(request);
+        current.MayBeRefused |= writes.Count > 0 && _mayBeRefused(request);
+        current.IsGuess |= current.MayBeRefused;
 
         // The database can show that no revision is left for this request.
         Estimate before = RevisionAfter(previous);
@@ -200,6 +201,11 @@ internal sealed class LogReplay
             return true;
         }
 
+        if (condition.ExpectsRevision && state.HasLeft(condition.Number))
+        {
+            return false;
+        }
+
         Current.IsGuess |= state.IsGuess;
         if (state.Content is not { } content)
         {
@@ -245,7 +251,7 @@ internal sealed class LogReplay
         }
 
         bool? hasLease = put.Lease is null or 0 ? true : _keys.HasLease(put.Lease.Value);
-        Current.IsGuess |= hasLease is null;
+        Current.MayBeRefused |= hasLease is null;
         return hasLease != false;
     }
 

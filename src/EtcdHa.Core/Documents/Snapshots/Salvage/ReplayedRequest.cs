@@ -50,6 +50,9 @@ internal sealed class ReplayedRequest(LoggedRequest request) : Moment
     /// <summary>Whether <see cref="Changes"/> rests on something that is unknown, such as the state of a lost key.</summary>
     public bool IsGuess { get; set; }
 
+    /// <summary>Whether an alarm, the authentication or a missing lease may have stopped a request whose conditions were met.</summary>
+    public bool MayBeRefused { get; set; }
+
     /// <summary>Whether the request can also add a revision if the guess is wrong, so that no count can confirm the guess.</summary>
     public bool WritesEitherWay { get; set; }
 
@@ -79,6 +82,20 @@ internal sealed record KeyState(Moment Modified, KeyContent? Content)
 
     /// <summary>Whether the key may have another state, because a version is lost or an earlier request was a guess.</summary>
     public bool IsGuess { get; init; }
+
+    /// <summary>
+    /// Checks whether the key cannot have a revision any more, even if this state is a guess. A write that has expected the revision has
+    /// either replaced it, or has failed because the key had another one.
+    /// </summary>
+    public bool HasLeft(long revision)
+    {
+        bool wasExpected = Write is { Keys.IsSingleKey: true } && Write.Expected == revision;
+        bool dependedOnlyOnThat = Modified is ReplayedRequest { Request.IsOptimisticWrite: true, MayBeRefused: false };
+
+        // A key returns to revision 0 when its lease ends, and it can still reach a revision that lay in the future.
+        bool wasPast = revision > 0 && revision < Modified.Revision.Low;
+        return wasExpected && dependedOnlyOnThat && wasPast;
+    }
 }
 
 /// <param name="Value">Null if only the conditions of requests show that the key exists.</param>
