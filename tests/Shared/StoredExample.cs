@@ -9,6 +9,7 @@ internal sealed class StoredExample : IDisposable
     public const string Staging = "staging";
     public const string Backups = "backups";
     public const string Hosts = "hosts";
+    public const string Objects = "objects";
 
     public static readonly string Root = Path.Combine(
         typeof(StoredExample).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "RepositoryRoot").Value!,

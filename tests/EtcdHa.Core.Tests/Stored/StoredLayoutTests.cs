@@ -5,7 +5,7 @@ public sealed class StoredLayoutTests
     [Fact]
     public void Every_stored_file_belongs_to_an_example_that_a_test_opens()
     {
-        string[] kinds = [StoredExample.Topologies, StoredExample.Staging, StoredExample.Backups, StoredExample.Hosts];
+        string[] kinds = [StoredExample.Topologies, StoredExample.Staging, StoredExample.Backups, StoredExample.Hosts, StoredExample.Objects];
         string[] examples = [.. kinds.SelectMany(StoredExample.Names)];
 
         IEnumerable<string> others = Directory.GetFiles(StoredExample.Root, "*", SearchOption.AllDirectories)
