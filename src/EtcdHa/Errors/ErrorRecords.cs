@@ -35,6 +35,7 @@ internal static class ErrorRecords
             [EtcdError.PathNotFileSystem] = ErrorCategory.InvalidData,
             [EtcdError.PathNotFound] = ErrorCategory.ObjectNotFound,
             [EtcdError.RetentionPolicyRequired] = ErrorCategory.InvalidArgument,
+            [EtcdError.RetentionFolderRequired] = ErrorCategory.InvalidArgument,
             [EtcdError.SnapshotAuthEnabled] = ErrorCategory.PermissionDenied,
             [EtcdError.SnapshotInvalid] = ErrorCategory.InvalidData,
             [EtcdError.ModuleFileBlocked] = ErrorCategory.PermissionDenied,

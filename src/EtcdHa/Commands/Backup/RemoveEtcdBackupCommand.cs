@@ -79,7 +79,7 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
     {
         if (KeepLast + KeepHourly + KeepDaily + KeepWeekly == 0)
         {
-            throw new EtcdStagingException(EtcdError.RetentionPolicyRequired, Path);
+            throw new EtcdStagingException(EtcdError.RetentionPolicyRequired);
         }
     });
 
@@ -87,6 +87,11 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
     protected override void ProcessRecord() => this.Attempt(Path, () =>
     {
         _folder = FilePaths.Existing(this, Path, literal: true)[0];
+        if (File.Exists(_folder))
+        {
+            throw new EtcdStagingException(EtcdError.RetentionFolderRequired, _folder);
+        }
+
         base.ProcessRecord();
     });
 
