@@ -75,15 +75,6 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
     public SwitchParameter PassThru { get; set; }
 
     /// <inheritdoc/>
-    protected override void BeginProcessing() => this.Require(Path, () =>
-    {
-        if (KeepLast + KeepHourly + KeepDaily + KeepWeekly == 0)
-        {
-            throw new EtcdStagingException(EtcdError.RetentionPolicyRequired);
-        }
-    });
-
-    /// <inheritdoc/>
     protected override void ProcessRecord() => this.Attempt(Path, () =>
     {
         _folder = FilePaths.Existing(this, Path, literal: true)[0];
@@ -92,6 +83,7 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
             throw new EtcdStagingException(EtcdError.RetentionFolderRequired, _folder);
         }
 
+        this.Require(Path, RequirePolicy);
         base.ProcessRecord();
     });
 
@@ -133,4 +125,12 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
                 return isValid;
             }
         });
+
+    private void RequirePolicy()
+    {
+        if (KeepLast + KeepHourly + KeepDaily + KeepWeekly == 0)
+        {
+            throw new EtcdStagingException(EtcdError.RetentionPolicyRequired, Path);
+        }
+    }
 }
