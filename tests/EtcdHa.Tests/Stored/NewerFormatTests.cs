@@ -23,6 +23,8 @@ public sealed class NewerFormatTests : CommandTest
     [Theory]
     [InlineData("\"path\":", "\"apiVersion\": \"etcdha/v2\", \"path\":", "etcdha/v2", "update")]
     [InlineData("\"compression\": \"Gzip\"", "\"compression\": \"Brotli\"", "snapshot.compression", "update")]
+    [InlineData("\"path\":", "\"apiVersion\": 2, \"path\":", "apiVersion", "update")]
+    [InlineData("\"path\":", "\"apiVersion\": \"etcdha.io/v2\", \"path\":", "apiVersion", "update")]
     [InlineData("\"compression\": \"Gzip\"", "\"compression\": 9", "snapshot.compression", "update")]
     [InlineData("\"timeline\": \"9aa9dc669b7c236e", "\"timeline\": \"1,9aa9dc669b7c236e:merge:3", "timeline", "update")]
     [InlineData("\"source\":", "\"origin\":", "backup.json", "update")]
@@ -45,6 +47,7 @@ public sealed class NewerFormatTests : CommandTest
     [Theory]
     [InlineData("Remove-Item $file", "missing")]
     [InlineData("Clear-Content $file", "empty")]
+    [InlineData("Set-Content $file '[]'", "no JSON object")]
     [InlineData("Add-Content $file (' ' * 1MB)", "1 MiB")]
     public void A_backup_without_a_usable_description_file_is_listed_with_the_reason(string change, string reason)
     {

@@ -40,22 +40,30 @@ internal static class BackupJson
     public static EtcdBackup? TryRead(string json, out string? problem)
     {
         JsonElement root;
-        string version;
+        string? version;
         try
         {
             root = JsonElement.Parse(json);
-            version = root.TryGetProperty("apiVersion", out JsonElement field) ? field.ToString() : "";
+            if (root.ValueKind != JsonValueKind.Object)
+            {
+                problem = "has no JSON object";
+                return null;
+            }
+
+            version = root.TryGetProperty("apiVersion", out JsonElement field) ? field.ToString() : null;
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            // The second exception is for a value that is no object, and for a text that is not valid Unicode.
+            // The second exception is for a text that is not valid Unicode.
             problem = "is not valid JSON";
             return null;
         }
 
-        if (TopologyFile.IsNewer(version))
+        if (version is not (null or TopologyFile.ApiVersion))
         {
-            problem = $"has the format {version} of a newer version of EtcdHa. To use it, update the module";
+            problem = TopologyFile.IsNewer(version)
+                ? $"has the format {version} of a newer version of EtcdHa. To use it, update the module"
+                : Unknown("apiVersion");
             return null;
         }
 
