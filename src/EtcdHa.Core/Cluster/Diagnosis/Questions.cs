@@ -91,6 +91,7 @@ internal static class Questions
         new(Answer.SnapshotIsOfThisCluster, "the snapshot is from this cluster, not from a test copy (its members were at {0})");
     public static readonly Question UndescribedBackupIsWanted =
         new(Answer.SnapshotIsOfThisCluster, "you know that {0} is the right backup, although its description cannot be read");
+    public static readonly Question UndescribedBackupIsUnwanted = new(Answer.NoNewerCopyExists, "{0} is not the right backup");
 
     public static readonly Question OutageIsAcceptable = new(Answer.OutageIsAcceptable, "an outage is acceptable");
 

@@ -237,6 +237,12 @@ internal static class RestoreAdvice
                 restore = restore.If(Questions.NewerCopyIsUnusable);
             }
 
+            // Otherwise, an operator who skips the question about that backup would restore older data unasked.
+            if (ready.FirstOrDefault(other => IsUndescribed(other) && other.Revision > copy.Revision) is { } undescribed)
+            {
+                restore = restore.If(Questions.UndescribedBackupIsUnwanted.About(Path.GetFileName(undescribed.Path)));
+            }
+
             steps.Add(restore);
         }
 
@@ -289,6 +295,8 @@ internal static class RestoreAdvice
         return ready.Where(other => other.IsReadable && other.Relation >= Relation.RolledBack)
             .All(other => CopyComparison.Compare(facts.History, copy.Known, other.Known).MayBeBetter);
     }
+
+    private static bool IsUndescribed(DataCopy copy) => copy is SnapshotCopy { Snapshot.DescriptionProblem: not null };
 
     // A restore reads only a member's own database, and unencrypted files on the workstation.
     private static bool MustBeFetched(DataCopy copy)
@@ -437,7 +445,7 @@ internal static class RestoreAdvice
             restore = AddLoss(facts, restore, writes);
         }
 
-        if (copy is SnapshotCopy { Snapshot.DescriptionProblem: not null })
+        if (IsUndescribed(copy))
         {
             restore = restore.If(Questions.UndescribedBackupIsWanted.About(Path.GetFileName(copy.Path)));
         }
