@@ -1,5 +1,4 @@
 using System.Management.Automation;
-using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands.Backup;
 
