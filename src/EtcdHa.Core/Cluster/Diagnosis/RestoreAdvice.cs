@@ -238,7 +238,9 @@ internal static class RestoreAdvice
             }
 
             // Otherwise, an operator who skips the question about that backup would restore older data unasked.
-            if (ready.FirstOrDefault(other => IsUndescribed(other) && other.Revision > copy.Revision) is { } undescribed)
+            DataCopy? undescribed = ready.Where(IsUndescribed)
+                .FirstOrDefault(other => CopyComparison.Compare(facts.History, other.Known, copy.Known).HasHigherRevision);
+            if (undescribed is not null)
             {
                 restore = restore.If(Questions.UndescribedBackupIsUnwanted.About(Path.GetFileName(undescribed.Path)));
             }
