@@ -70,7 +70,7 @@ function New-DownloadStep {
     switch ($Need) {
         'tools' { New-Step install-tools ($lab, 'tools') -Lane lab }
         'real' { if ((Get-Conda) -or $env:ETCDHA_LAB_KUBERNETES -or $Task -eq 'CI') { New-Step download-kubernetes ($lab, 'fetch', 'real') -Lane lab } }
-        { $_ -in '1.17.5', 's3' } { if (Get-Conda) { New-Step "download-$_" ($lab, 'fetch', $_) -Lane lab } }
+        { $_ -in '1.17.2', '1.17.5', '1.34.3', 's3' } { if (Get-Conda) { New-Step "download-$_" ($lab, 'fetch', $_) -Lane lab } }
         'powershell' { New-PowerShell76Step }
         'ubuntu' { New-Step download-ubuntu ($lab, 'fetch', 'ubuntu') -Lane lab }
         'wine' { if ($isX64) { New-Step download-wine ($lab, 'fetch', 'wine') -Lane lab } }
@@ -191,7 +191,7 @@ $tiers = @{
 }
 
 foreach ($name in $soakFolders.Keys) {
-    $tiers.Soak[$name] = @{ Needs = 'lab', 'tools', 'real', '1.17.5', 's3'; Jobs = [scriptblock]::Create("New-SoakJob $name") }
+    $tiers.Soak[$name] = @{ Needs = 'lab', 'tools', 'real', '1.17.2', '1.17.5', '1.34.3', 's3'; Jobs = [scriptblock]::Create("New-SoakJob $name") }
 }
 
 # The interruptions take too long for one part. The migration has the most phases, and needs a part of its own.

@@ -6,9 +6,10 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Restarts a kubelet that delays the start of etcd, which stops no container. The usual delay is CrashLoopBackOff. It lasts up to five
-/// minutes, even after the cause is fixed, and a deliberate restart of etcd also counts as a crash. The kubelet tracks crashes by pod UID,
-/// which changes only with the manifest. On a Kubernetes node, the kubelet may also be waiting for its API server.
+/// Restarts a kubelet that delays the start of etcd, which stops no container. One delay follows every change of the manifest: see
+/// <see cref="SkipRetryAsync"/>. Another is CrashLoopBackOff. It lasts up to five minutes, even after the cause is fixed, and a deliberate
+/// restart of etcd also counts as a crash. The kubelet tracks crashes by pod UID, which changes only with the manifest. On a Kubernetes
+/// node, the kubelet may also be waiting for its API server.
 /// </summary>
 internal sealed class KubeletDelay(EtcdTopology topology, ClusterHosts hosts, OperationLog log, TimeProvider clock)
 {
@@ -44,6 +45,34 @@ internal sealed class KubeletDelay(EtcdTopology topology, ClusterHosts hosts, Op
         }
     }
 
+    /// <summary>
+    /// Call this as soon as the old etcd has exited. The kubelet finds the new pod's name still taken by the old pod, and tries again only
+    /// after 10 to 15 s (pkg/kubelet/pod_workers.go, allowPodStart). A new kubelet starts the pod at once. A kubelet that might not start
+    /// again is left alone, and so is that of a Kubernetes node.
+    /// </summary>
+    public async Task SkipRetryAsync(EtcdMember member, HostEtcd host, CancellationToken cancellationToken)
+    {
+        bool isNode = host.Kubeconfig is not null || topology.ManagedBy != EtcdManager.EtcdHa;
+        if (isNode || host is not { HasExited: true, IsKubeletRunning: true })
+        {
+            return;
+        }
+
+        try
+        {
+            HostSession session = await hosts.OpenAsync(member, cancellationToken);
+            log.Verbose($"{member}: etcd has exited. Restarting the kubelet if that is safe, so that it starts the new pod at once.");
+            string folder = PosixShell.Quote(EtcdTopology.DefaultManifestDirectory);
+            string restart = $"if knows_start && ! has_begun_pod {folder}; then restart_unless_changed; fi";
+            await RestartAsync(session, member, restart, log, cancellationToken);
+        }
+        catch (EtcdHaException e)
+        {
+            // The wait for the member reports the cause if etcd does not start.
+            log.Verbose($"{member}: the kubelet could not be restarted. {e.Message}");
+        }
+    }
+
     /// <summary>A failure is only a warning, so that the caller can still wait for the member or roll back.</summary>
     public async Task ClearAsync(EtcdMember member, CancellationToken cancellationToken)
     {
@@ -65,7 +94,7 @@ internal sealed class KubeletDelay(EtcdTopology topology, ClusterHosts hosts, Op
     /// <summary>
     /// Restarts the kubelet if it delays the start of etcd. Does nothing if <see cref="NextStartRule"/> forbids the start.
     /// </summary>
-    /// <returns>True if the kubelet was restarted.</returns>
+    /// <returns>True if the kubelet delays the start, so that the attempt has used its restart.</returns>
     public static async Task<bool> TryClearAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, OperationLog log, CancellationToken cancellationToken)
     {
@@ -83,10 +112,23 @@ internal sealed class KubeletDelay(EtcdTopology topology, ClusterHosts hosts, Op
             ? "the kubelet has not started etcd. Restarting the kubelet."
             : $"etcd is in the kubelet's crash back-off ({backOff}). Restarting the kubelet to clear the back-off.";
         log.Verbose($"{member}: {delay} Running containers are not stopped.");
-        RemoteOutput restarted = await session.ChangeAsync(
-            "restart the kubelet", $"systemctl restart -- {MemberItems.KubeletUnit}\n", RestartTimeout, cancellationToken);
-        restarted.ThrowIfFailed();
+
+        // A back-off of less than a minute ends before the command's timeout, so the restart would only save time.
+        bool endsSoon = topology.ManagedBy != EtcdManager.Kubeadm && !backOff.Contains('m', StringComparison.Ordinal);
+        string restart = endsSoon ? "restart_unless_changed" : $"systemctl restart -- {MemberItems.KubeletUnit}";
+        await RestartAsync(session, member, restart, log, cancellationToken);
         return true;
+    }
+
+    private static async Task RestartAsync(
+        HostSession session, EtcdMember member, string command, OperationLog log, CancellationToken cancellationToken)
+    {
+        string script = $"{ShellScript.Load("kubelet-restart.sh")}\n{command}\n";
+        RemoteOutput output = await session.ChangeAsync("restart the kubelet", script, RestartTimeout, cancellationToken);
+        if (output.ThrowIfFailed().Answer.Value("kept") is { } reason)
+        {
+            log.Verbose($"{member}: the kubelet was not restarted, because {TerminalText.Line(reason)}. Waiting for it to start etcd.");
+        }
     }
 
     // While a stacked member's manifest is away, the kubelet tries to delete its mirror pod through the node's own API server, which hangs

@@ -118,6 +118,7 @@ internal sealed class MemberRecovery(
     private async Task AwaitRestartAsync(EtcdMember member, HostEtcd before, long changedAt, CancellationToken cancellationToken)
     {
         Poll poll = _polls.Start(settings.RestartTimeout);
+        bool awaitsExit = before.IsRunning;
         while (true)
         {
             HostEtcd now = await guard.ObserveHostAsync(member, cancellationToken);
@@ -132,6 +133,12 @@ internal sealed class MemberRecovery(
                 string whyNotStarted = cause ?? "the kubelet did not start etcd";
                 string why = now.IsRunning ? "the kubelet did not restart etcd" : whyNotStarted;
                 throw RestartTimedOut(member, settings.RestartTimeout, why);
+            }
+
+            if (awaitsExit && !now.IsRunning)
+            {
+                awaitsExit = false;
+                await guard.KubeletDelay.SkipRetryAsync(member, now, cancellationToken);
             }
 
             await guard.KubeletDelay.PollAsync(member, cancellationToken);

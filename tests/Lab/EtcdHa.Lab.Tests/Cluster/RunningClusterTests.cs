@@ -38,7 +38,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
             => manifest.Replace("    - etcd\n", "    - etcd\n    - --max-wals=7\n", StringComparison.Ordinal);
     }
 
-    // Each member is down for 16 s, and its old etcd keeps answering for a while after the manifest has changed.
+    // Each member is down for 14 s, and its old etcd keeps answering for a while after the manifest has changed.
     [LabFact]
     public async Task A_rolling_change_waits_for_slow_kubelets_and_no_write_fails()
     {

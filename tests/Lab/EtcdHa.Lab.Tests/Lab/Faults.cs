@@ -45,9 +45,10 @@ internal static class Faults
     /// <summary>Stops the kubelet. etcd keeps running.</summary>
     public static IDisposable StoppedKubelet(LabHost host) => host.Inject("systemctl stop kubelet", "systemctl start kubelet");
 
-    /// <summary>Makes the kubelet as slow as a real one: 16 s from the old etcd to the new one.</summary>
-    public static IDisposable SlowKubelet(LabHost host)
-        => host.Inject("echo KUBELET_PACE=real > /etc/default/kubelet-standin", "rm -f /etc/default/kubelet-standin");
+    /// <summary>Makes the kubelet as slow as a real one, and changes its unit's time, so that EtcdHa does not restart it.</summary>
+    public static IDisposable SlowKubelet(LabHost host) => host.Inject(
+        "echo KUBELET_PACE=real > /etc/default/kubelet-standin; touch /etc/systemd/system/kubelet.service.d",
+        "rm -f /etc/default/kubelet-standin");
 
     /// <summary>No program can be run from the folder, as on a host whose /var is mounted noexec.</summary>
     public static IDisposable MountNoExec(LabHost host, string folder) => host.Inject(

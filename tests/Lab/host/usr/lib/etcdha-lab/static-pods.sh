@@ -16,17 +16,18 @@ declare -A pod=()    # file → the pod that it defines
 declare -A uid=()    # file → that pod's uid
 declare -A wanted=() # pod → the file that defines it
 declare -A due=()    # pod → the time of its next step
+declare -A known=()  # pod → set if this kubelet process has had its manifest, so that a worker holds the pod's name
 now=0 next_list=0 next_complaint=0
 node=${HOSTNAME,,}
 
 # The delays are in milliseconds, and grace is in seconds. The real pace was measured with a real kubelet, minus the time that podman itself
-# takes.
+# takes. replace_after is the retry of a pod whose name its predecessor still holds (pkg/kubelet/pod_workers.go, allowPodStart).
 set_pace() {
     local KUBELET_PACE=fast
     # shellcheck source=/dev/null
     [ ! -e /etc/default/kubelet-standin ] || . /etc/default/kubelet-standin
     case $KUBELET_PACE in
-        real) start_after=6500 stop_after=1500 replace_after=13500 list_every=20000 restart_after=10000 grace=30 ;;
+        real) start_after=500 stop_after=1000 replace_after=11500 list_every=20000 restart_after=10000 grace=30 ;;
         *) start_after=0 stop_after=0 replace_after=0 list_every=1000 restart_after=1000 grace=3 ;;
     esac
 }
@@ -118,13 +119,14 @@ keep_or_end() { # POD
     local file=${wanted[$1]-} runs
     read -r runs <"$STATE/pods/$1/uid"
     if [ -n "$file" ] && [ "${uid[$file]}" = "$runs" ]; then
-        due[$1]=''
+        due[$1]='' known[$1]=1
         restart_ended "$1"
     elif is_due "$1" "$stop_after"; then
         end_pod "$1"
         tell_time
         ended[$runs]=${ended[$runs]:-$now} restart_at[$runs]=''
-        [ -z "$file" ] || due[$1]=$((now + replace_after))
+        [ -z "$file" ] || [ -z "${known[$1]-}" ] || due[$1]=$((now + replace_after))
+        known[$1]=''
     fi
 }
 
@@ -180,7 +182,8 @@ in_scope() { systemd-run --quiet --scope --slice=kubepods.slice "$@"; }
 start_pod() { # POD RESTARTS
     local folder=$STATE/pods/$1 file=${wanted[$1]}
     [ "$2" != 0 ] || log I kubelet.go:2446 "\"SyncLoop ADD\" source=\"file\" pods=[\"${1%%_*}/${1#*_}-$node\"]"
-    mkdir -p "$folder"
+    mkdir -p "$folder" "/var/lib/kubelet/pods/${uid[$file]}"
+    known[$1]=1
     count_restart "${uid[$file]}"
     if [ -e "$folder/starting" ] && [ "$(<"$folder/starting")" = "${uid[$file]}" ]; then
         # The kubelet was restarted during this start. A real kubelet keeps the containers that it finds, so only wait for podman.
@@ -207,13 +210,15 @@ start_containers() { # POD
 }
 
 end_pod() { # POD
-    local process
+    local process id
     # Send the signal directly, because podman is slow to do so. A container that has exited has process ID 0, and kill would send the
     # signal to this script's process group.
     while read -r process _; do [ "$process" = 0 ] || kill -TERM "$process" 2>/dev/null; done <"$STATE/pods/$1/processes"
     log I kubelet.go:2462 "\"SyncLoop REMOVE\" source=\"file\" pods=[\"${1%%_*}/${1#*_}-$node\"]"
-    podman pod rm --force --time "$grace" "${1#*_}" >/dev/null 2>&1
-    rm -rf "${STATE:?}/pods/$1" /var/log/pods/"${1%%_*}_${1#*_}-${node}"_*
+    # A real runtime finishes a removal although the kubelet is restarted.
+    in_scope podman pod rm --force --time "$grace" "${1#*_}" >/dev/null 2>&1
+    read -r id <"$STATE/pods/$1/uid"
+    rm -rf "${STATE:?}/pods/$1" "/var/lib/kubelet/pods/${id:?}" /var/log/pods/"${1%%_*}_${1#*_}-${node}"_*
     forget_logs
 }
 

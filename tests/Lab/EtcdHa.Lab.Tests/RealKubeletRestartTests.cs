@@ -1,0 +1,120 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>A changed manifest under real kubelets, which EtcdHa restarts so that they start the new pod at once.</summary>
+public sealed class RealKubeletRestartTests
+{
+    private const string Apply = "Install-EtcdCluster -SkipPreflight";
+
+    private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
+
+    [LabFact]
+    [RealStabilityPeriod]
+    public async Task Ten_rolling_changes_lose_no_write_and_no_host_ever_has_two_etcd_processes()
+    {
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder);
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, folder.Staging);
+
+        for (int change = 1; change <= 10; change++)
+        {
+            string[] kubelets = Kubelets();
+            ChangeFlag(folder, change);
+            Assert.All(kubelets.Zip(Kubelets()), kubelet => Assert.NotEqual(kubelet.First, kubelet.Second));
+        }
+
+        WatchReport seen = watch.Seen();
+        Assert.True(seen is { MinHealthy: >= 2, MaxOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
+
+        // Each write raises the version of the watch's key.
+        Assert.All(Hosts, host => Assert.True(VersionOfWatchedKey(host) >= seen.Writes, seen.ToString()));
+        TestContext.Current.TestOutputHelper?.WriteLine(seen.ToString());
+    }
+
+    [LabFact]
+    public async Task A_rolling_change_that_is_killed_at_each_step_is_finished_by_the_next_run()
+    {
+        using var lab = RealLab.Start();
+        using var interrupter = new Interrupter(Hosts) { Folder = OperatorFolder.Build(lab.Folder) };
+        WorkstationFiles.Copy(interrupter.Folder.Staging, lab.Folder + "-watch");
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, lab.Folder + "-watch");
+        string[] steps = ["is starting: .*etcd.yaml", "waiting for etcd", "etcd has exited", "has finished: .*etcd.yaml"];
+
+        for (int step = 0; step < steps.Length; step++)
+        {
+            string pattern = steps[step];
+            SetFlag(interrupter.Folder, step);
+            interrupter.KillAt = line => Regex.IsMatch(line.Text, pattern);
+            interrupter.Interrupt(Apply, beforeRun: () => { });
+            RequireFlag(step);
+        }
+
+        Assert.True(watch.Seen() is { MinHealthy: >= 2, MaxOnOneHost: 1, FailedWrites: 0 }, watch.Seen().ToString());
+    }
+
+    [LabFact]
+    public void A_kubelet_whose_configuration_is_broken_on_disk_is_not_restarted_and_its_member_comes_back()
+    {
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder);
+        Hosts[1].Root("echo 'broken: [' >> /etc/kubernetes/kubelet-etcd.yaml");
+        string[] before = Kubelets();
+
+        // Install-EtcdCluster would repair the kubelet's configuration. The restarts run into the crash back-off.
+        SetFlag(folder, 1);
+        folder.Succeed("T | Install-EtcdStaticPod");
+        folder.Succeed("1..2 | ForEach-Object { T | Restart-EtcdMember -Member infra1 }");
+
+        RequireFlag(1);
+        Assert.Equal([false, true, false], before.Zip(Kubelets(), (one, other) => one == other));
+        Assert.Equal([true], folder.Succeed("T | Test-EtcdClusterHealth -Quiet").As<bool>());
+    }
+
+    // The oldest and the newest version that conda-forge has.
+    [LabTheory]
+    [InlineData("1.17.2", "3.4.23-0")]
+    [InlineData("1.34.3", "3.5.30-0")]
+    public async Task The_pipeline_and_a_rolling_change_work_with_other_kubelets(string version, string imageTag)
+    {
+        using var lab = RealLab.Start(version);
+        Parallel.ForEach(Hosts, host => host.Root($"/usr/lib/etcdha-lab/import-images etcd/{imageTag}"));
+        using var folder = OperatorFolder.Create(lab.Folder, imageTag: imageTag, kubernetesVersion: $"v{version}", keyAlgorithm: "RSA-2048");
+        folder.Succeed(OperatorFolder.GuideSteps);
+        Assert.All(Hosts, host => Assert.Contains("cluster-state=existing", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, folder.Staging);
+
+        ChangeFlag(folder, 1);
+
+        Assert.True(watch.Seen() is { MinHealthy: >= 2, FailedWrites: 0 }, watch.Seen().ToString());
+        TestContext.Current.TestOutputHelper?.WriteLine(watch.Seen().ToString());
+    }
+
+    private static string[] Kubelets() => [.. Hosts.Select(host => host.Root("systemctl show -p MainPID kubelet"))];
+
+    private static void ChangeFlag(OperatorFolder folder, int value)
+    {
+        SetFlag(folder, value);
+        folder.Succeed($"T | {Apply}");
+        RequireFlag(value);
+    }
+
+    private static void SetFlag(OperatorFolder folder, int value)
+    {
+        IEnumerable<string> others = File.ReadAllLines(folder.TopologyFile).Where(line => !line.Contains("max-wals", StringComparison.Ordinal));
+        File.WriteAllLines(folder.TopologyFile, [.. others, $"extraArgs: {{max-wals: '1{value}'}}"]);
+    }
+
+    private static void RequireFlag(int value)
+        => Assert.All(Hosts, host => Assert.Contains($"--max-wals=1{value} ", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
+
+    private static int VersionOfWatchedKey(LabHost host) => int.Parse(
+        host.Root($"""
+            cd /etc/kubernetes/pki/etcd
+            /usr/lib/etcdha-lab/etcdctl --cacert ca.crt --cert peer.crt --key peer.key --endpoints https://{host.Address}:2379 \
+                get /etcdha-lab/watch -w fields | sed -n 's/^"Version" : //p'
+            """),
+        CultureInfo.InvariantCulture);
+}
