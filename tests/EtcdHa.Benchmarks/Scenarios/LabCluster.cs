@@ -62,6 +62,14 @@ internal sealed class LabCluster
         await DescribeAsync();
     }
 
+    /// <summary>Like <see cref="ResetAsync"/>, but the hosts get new disks with a real kubelet.</summary>
+    public async Task ResetToRealKubeletsAsync()
+    {
+        await _bench.ReinstallAsync(Bench.RealKubelet);
+        await RivalAsync("reset_workstation");
+        await DescribeAsync();
+    }
+
     /// <summary>Runs a function of rivals.sh.</summary>
     /// <returns>The duration in milliseconds; 0 if the function is not timed.</returns>
     public async Task<double> RivalAsync(string function, params string[] arguments)

@@ -7,30 +7,37 @@ internal static class NewCluster
 {
     public const string Install = "Install-EtcdCluster -Confirm:$false";
 
-    private const string ReadmePipeline = "Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet | "
+    private const string ReadmePipeline = "Test-EtcdHost | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet | "
         + "Copy-EtcdMemberFiles | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait";
 
     public static async IAsyncEnumerable<Row> InstallAsync(Bench bench, int rounds)
     {
+        const string Rival = "the kubeadm guide as one script, then turning bootstrapping off";
         LabCluster cluster = new(bench);
 
         // The first command of a session also loads and compiles the module's code.
-        await BuildAsync(bench.Warm, cluster, Install);
+        await BuildOnRealKubeletsAsync(Install);
         List<double>[] took = await Rounds.TakeAsync(
             rounds,
             FollowGuideAsync,
             () => cluster.RivalAsync("disable_bootstrap"),
-            () => BuildAsync(bench.Warm, cluster, ReadmePipeline),
-            () => BuildAsync(bench.Warm, cluster, Install));
-        yield return new("The README's pipeline", took[2], "the kubeadm guide as one script", took[0]) { Target = 1 };
-
+            () => BuildOnRealKubeletsAsync(ReadmePipeline),
+            () => BuildOnRealKubeletsAsync(Install));
         double[] guideAndRestarts = [.. took[0].Zip(took[1], (guide, restarts) => guide + restarts)];
-        yield return new("`Install-EtcdCluster`", took[3], "that script, then disabling the bootstrap", guideAndRestarts) { Target = 1 };
+        yield return new("The README's pipeline", took[2], Rival, guideAndRestarts) { Target = 0.5 };
+        yield return new("The README's pipeline", took[2], "the guide alone, which leaves bootstrapping on", took[0]) { Target = 1 };
+        yield return new("`Install-EtcdCluster`", took[3], Rival, guideAndRestarts) { Target = 0.5 };
 
         async Task<double> FollowGuideAsync()
         {
-            await BuildAsync(bench.Warm, cluster, "New-EtcdKubeadmConfig");
+            await BuildOnRealKubeletsAsync("New-EtcdKubeadmConfig");
             return await cluster.RivalAsync("guide");
+        }
+
+        async Task<double> BuildOnRealKubeletsAsync(string pipeline)
+        {
+            await cluster.ResetToRealKubeletsAsync();
+            return await bench.Warm.RunAsync($"{cluster.Topology} | {pipeline}");
         }
     }
 

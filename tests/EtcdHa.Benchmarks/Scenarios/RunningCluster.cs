@@ -6,16 +6,6 @@ internal static class RunningCluster
     private const string SecondRun =
         NewCluster.Install + " | ForEach-Object { if ($_.Outcome -ne 'Unchanged') { throw \"$($_.Phases)\" } }";
 
-    public static async IAsyncEnumerable<Row> RollAsync(Bench bench, int rounds)
-    {
-        LabCluster cluster = await bench.RunningClusterAsync();
-
-        // The rival changes an argument, and the module changes it back.
-        List<double>[] took = await Rounds.TakeAsync(
-            rounds, () => cluster.RivalAsync("roll"), () => bench.Warm.RunAsync($"{cluster.Topology} | {NewCluster.Install}"));
-        yield return new("Rolling restart", took[1], "three restarts, each followed by 5 healthy seconds", took[0]) { Target = 1.3 };
-    }
-
     public static async IAsyncEnumerable<Row> HealthAsync(Bench bench, int rounds)
     {
         const string Check = "if (-not ($topology | Test-EtcdClusterHealth -Quiet)) { throw 'not healthy' }";

@@ -47,11 +47,12 @@ healthy() {
 
 await_health() { healthy >&2; }
 
-# An export over the old topology would keep its cluster ID, and the members of a known cluster do not bootstrap.
 reset() {
     on_all /usr/lib/etcdha-lab/reset >&2
-    rm -rf etcd-staging etcd.yaml
+    reset_workstation
 }
+
+reset_workstation() { rm -rf etcd-staging etcd.yaml; }
 
 health() { timed etcdctl --endpoints "https://${addresses[0]}:2379" endpoint health --cluster; }
 
@@ -118,14 +119,44 @@ disable_bootstrap_on_each() {
     for host in "${hosts[@]}"; do restart_member "$host" s/initial-cluster-state=new/initial-cluster-state=existing/; done
 }
 
-roll() { timed change_flag_on_each; }
+roll() { timed change_each 's/snapshot-count=/&1/'; }
 
-change_flag_on_each() {
+upgrade() { timed change_each "s/etcd:.*/etcd:$(sed -n 's/^imageTag: //p' "$ETCDHA_LAB_TOPOLOGY")/"; }
+
+use_image() { # TAG
+    on_all "/usr/lib/etcdha-lab/import-images etcd/$1" >&2
+    sed -i "s/^imageTag:.*/imageTag: $1/" etcd.yaml
+}
+
+change_each() { # SED-EXPRESSION
     local host
     for host in "${hosts[@]}"; do
-        restart_member "$host" 's/snapshot-count=/&1/'
-        stable
+        [ "$host" = "${hosts[0]}" ] || stable
+        restart_member "$host" "$1"
     done
+}
+
+# Watches the client ports until the file "done" exists. The file "outages" gets one line for each time that a port was closed.
+record_outages() {
+    local address now pause
+    local -A closed_at=()
+    : >outages
+
+    # Nothing writes to this pipe, so `read -t` sleeps without starting a process.
+    exec {pause}<> <(:)
+    until [ -e 'done' ]; do
+        for address in "${addresses[@]}"; do
+            now=${EPOCHREALTIME/[.,]/}
+            if ! { : <>"/dev/tcp/$address/2379"; } 2>/dev/null; then
+                closed_at[$address]=${closed_at[$address]:-$now}
+            elif [ -n "${closed_at[$address]-}" ]; then
+                echo $(((now - closed_at[$address]) / 1000)) >>outages
+                closed_at[$address]=''
+            fi
+        done
+        read -r -t 0.1 -u "$pause" || :
+    done
+    rm 'done'
 }
 
 # Returns when the cluster has been healthy for 5 s, as the quorum guard does. No check starts so late that it would prolong the wait.
