@@ -289,6 +289,15 @@ internal sealed class ClusterFactsReader(
             .. facts.OwnHosts.Where(h => h.Etcd.IsRunning || (h.Member.DnsName is not null && facts.IsBootstrapped))
                 .Select(h => h.Member),
         ];
+
+        // The first members of an installation complete no handshake until they are a majority.
+        bool isFirstInstallation = !facts.IsBootstrapped && facts.Hosts.Count == topology.Members.Count
+            && running.All(member => facts.HostOf(member)!.Recorded(OperationKind.Installation) is not null);
+        if (isFirstInstallation && running.Length < facts.Majority)
+        {
+            running = [];
+        }
+
         IReadOnlyList<EtcdEndpointHealth> rows =
             running.Length == 0 ? [] : await etcd.CheckAsync(topology with { Members = running }, cancellationToken);
         return [.. rows, .. topology.Members.Except(running).Select(NotQueried)];

@@ -172,6 +172,14 @@ internal sealed class ClusterGuard(
     {
         FactParts parts = request.RollsBack ? FactParts.Hosts | FactParts.UidKeys : FactParts.Hosts;
         Facts = await _reader.ReadAsync(members, parts, cancellationToken);
+
+        // A new cluster can reach its first quorum during the inspection. Its members would then appear to have lost their data.
+        bool mayHaveJustFormed = Facts.Topology.ClusterId is null && Facts.IsBootstrapped && Facts.WithoutData.Any();
+        if (mayHaveJustFormed && SafetyRules.Refusal(Facts, request) is not null)
+        {
+            Facts = await _reader.ReadAsync(members, parts, cancellationToken);
+        }
+
         _inspectedAt = clock.GetTimestamp();
         if (SafetyRules.Refusal(Facts, request) is { } refusal)
         {
