@@ -101,7 +101,8 @@ Describe 'The pipeline of the kubeadm guide' {
         Invoke-Advice $run.Errors[0]
         $run = Invoke-Guide
         $run.Healthy | Should -BeTrue
-        $run.Messages | Should -Match '(?s)ca\.key.*-DisableBootstrap.*Copy-EtcdClientFiles.*Register-EtcdBackupSchedule'
+        $run.Messages | Should -Match '(?s)ca\.key.*Copy-EtcdClientFiles.*Register-EtcdBackupSchedule'
+        $run.Messages | Should -Not -Match '-DisableBootstrap'
         (Invoke-Guide).Messages | Should -BeNullOrEmpty
     }
 

@@ -11,6 +11,16 @@ internal static class HostRuns
     /// <summary>The run that holds the host's lock; null if the host is not locked.</summary>
     public static HostQuery<EtcdRunJournal?> Holder { get; } = new(HostLockScript.ReadHolder, RunJournalReader.Holder);
 
+    /// <summary>Whether the journal has a run that installs members. It keeps only the last 20 runs.</summary>
+    public static HostQuery<bool> HasInstallation { get; } = new(
+        """
+        for file in /var/lib/etcdha/runs/*; do
+            value_after "$file" 'command|' || continue
+            case $value in Install-EtcdStaticPod | Install-EtcdCluster) echo 'installed|'; break ;; esac
+        done
+        """.ReplaceLineEndings("\n"),
+        answer => answer.Value("installed") is not null);
+
     /// <summary>Returns every run in the journal, newest first, including the one that holds the lock.</summary>
     public static async Task<IReadOnlyList<EtcdRunJournal>> ReadAsync(HostSession session, CancellationToken cancellationToken)
     {

@@ -134,7 +134,7 @@ internal static class TopologyStore
         }
 
         string id = EtcdIds.Hex(EtcdIds.ClusterId(topology));
-        if (!health.Any(row => row.HasQuorum == true && row.ClusterId == id) || FindStaged(stagingPath) is null)
+        if (!health.Any(row => row.HasQuorum == true && row.ClusterId == id) || (uid is null && FindStaged(stagingPath) is null))
         {
             return topology;
         }

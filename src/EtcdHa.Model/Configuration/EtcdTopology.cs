@@ -139,6 +139,12 @@ public sealed record EtcdTopology : ICompactJson
     /// </summary>
     public bool CisHardening { get; init; }
 
+    /// <summary>
+    /// Whether the manifests keep the kubeadm guide's <c>initial-cluster-state=new</c> after the installation. Members that lose their data
+    /// can then start an empty cluster by themselves.
+    /// </summary>
+    public bool KeepBootstrap { get; init; }
+
     /// <summary>The tool that manages the members. Another tool than EtcdHa keeps the flags, the certificates and the version.</summary>
     public EtcdManager ManagedBy { get; init; }
 

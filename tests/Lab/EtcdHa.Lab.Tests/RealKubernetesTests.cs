@@ -365,7 +365,7 @@ public sealed class RealKubernetesTests
         Assert.Equal([true], folder.Succeed("T | Test-EtcdClusterHealth -Quiet").As<bool>());
     }
 
-    // 1.17 is the oldest version that conda-forge has. Its kubeadm still reads v1beta1.
+    // 1.17 is the oldest minor version that conda-forge has. Its kubeadm still reads v1beta1.
     [LabFact]
     public void The_first_generation_of_the_guide_works_with_a_real_kubelet_and_kubeadm_of_1_17()
     {
@@ -387,6 +387,7 @@ public sealed class RealKubernetesTests
             OperatorFolder.Timeout).RequireNoErrors().As<EtcdEndpointHealth>();
 
         Assert.Equal([true, true, true], health.Select(endpoint => endpoint.Healthy));
+        Assert.All(hosts, host => Assert.Contains("cluster-state=existing", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
         Assert.All(hosts, host => Assert.Contains("--pod-manifest-path=", host.Root("pgrep -ax kubelet"), StringComparison.Ordinal));
         Assert.All(
             hosts,

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -79,11 +80,15 @@ internal static class HostFindings
             yield break;
         }
 
-        EtcdMember[] members = [.. facts.Members.Where(WouldBootstrap).Select(host => host.Member)];
-        if (members.Length > 0)
+        HostFacts[] hosts = [.. facts.Members.Where(WouldBootstrap)];
+        if (hosts.Length > 0)
         {
+            // Whoever has built a cluster by hand may want the flag of the kubeadm guide.
+            bool isInstalled = hosts.Any(host => host.HasInstallationRun || host.Recorded(OperationKind.Installation) is not null);
+            bool isUnintended = isInstalled && !facts.Topology.KeepBootstrap;
+            string names = Proposals.Names(hosts.Select(host => host.Member));
             yield return new Finding(
-                BootstrapEnabled, Info, null, $"initial-cluster-state is still 'new' on {Proposals.Names(members)}",
+                BootstrapEnabled, isUnintended ? Warning : Info, null, $"initial-cluster-state is still 'new' on {names}",
                 facts.Commands.DisableBootstrap());
         }
     }

@@ -158,6 +158,9 @@ internal sealed partial record HostFacts(
     /// <summary>The command that holds the host's lock; null if the host is not locked.</summary>
     public EtcdRunJournal? LockHolder { get; init; }
 
+    /// <inheritdoc cref="HostRuns.HasInstallation"/>
+    public bool HasInstallationRun { get; init; }
+
     public ClusterIdentity Identity
         => ClusterIdentity.FromHost(ClusterId, Records, Ca, Certificates.GetValueOrDefault(KubeadmCertificates.PeerName));
 
@@ -220,6 +223,7 @@ internal sealed partial record HostFacts(
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
         HostQuery<DiskSpace?> free = If(FactParts.DiskSpace, DiskSpace.Query(topology.DataDir));
         HostQuery<EtcdRunJournal?> holder = If(FactParts.Faults, HostRuns.Holder);
+        HostQuery<bool> installation = If(FactParts.Faults, HostRuns.HasInstallation);
         HostQuery<BackupTimerState?> timer = If(FactParts.BackupSchedule, BackupTimerState.Query(topology, member));
         HostQuery<KubeletFacts?> kubelet = If(FactParts.Kubelet, KubeletFacts.Query);
         HostQuery<IReadOnlyList<string>?> files = If(FactParts.Files, RemovalPaths.Of(topology, member).ExistingQuery);
@@ -249,7 +253,7 @@ internal sealed partial record HostFacts(
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
                 free, holder, timer, kubelet, files, restoreBytes, damage, isStopped, unit, isStacked, folder, node, databases, lost,
-                ApiServerFacts.IsInstalledQuery, recent, moved, configs, dropIn, units,
+                ApiServerFacts.IsInstalledQuery, recent, moved, configs, dropIn, units, installation,
             ],
         };
 
@@ -269,6 +273,7 @@ internal sealed partial record HostFacts(
                 Data = answer.Of(data),
                 FreeBytes = answer.Of(free)?.FreeBytes,
                 LockHolder = answer.Of(holder),
+                HasInstallationRun = answer.Of(installation),
                 BackupTimer = answer.Of(timer),
                 KubeletUnit = answer.State.Units[MemberItems.KubeletUnit],
                 Kubelet = answer.Of(kubelet),

@@ -41,6 +41,7 @@ internal sealed class BackupTopology
         OmitArgs = saved.OmitArgs,
         Patches = saved.Patches,
         CisHardening = saved.CisHardening,
+        KeepBootstrap = saved.KeepBootstrap,
         ManagedBy = saved.ManagedBy,
         Unmanaged = saved.Unmanaged,
         ServerCertSans = saved.ServerCertSans,

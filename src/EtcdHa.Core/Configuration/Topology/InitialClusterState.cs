@@ -19,6 +19,8 @@ internal static partial class InitialClusterState
     /// <summary>Changes the flag from <c>new</c> to <c>existing</c>, or the reverse.</summary>
     public static string Opposite(string text) => IsNew(text) ? With(text, Existing) : With(text, New);
 
+    public static string AsNew(string text) => With(text, New);
+
     public static bool IsNew(string text) => Value().Match(text).Value == New;
 
     /// <summary>Checks whether two texts are equal apart from the flag's value.</summary>

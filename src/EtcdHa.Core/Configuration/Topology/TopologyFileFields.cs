@@ -6,7 +6,7 @@ internal static class TopologyFileFields
     public static readonly string[] Topology =
     [
         "apiVersion", "kind", "name", "kubernetesVersion", "kubeadmApiVersion", "imageRepository", "imageTag", "dataDir", "certificatesDir",
-        "image", "omitArgs", "patches", "cisHardening", "managedBy", "unmanaged",
+        "image", "omitArgs", "patches", "cisHardening", "keepBootstrap", "managedBy", "unmanaged",
         "clientPort", "peerPort", "metricsPort", "encryptionAlgorithm", "certificateValidityPeriod", "caCertificateValidityPeriod",
         "healthCheckTimeout", "initialClusterToken", "initialClusterTokenGenerated", "clusterId", "clusterUid", "memberListGuessed",
         "serverCertSANs", "peerCertSANs", "caKeyHost", "kubelet", "throughSsh",

@@ -49,6 +49,7 @@ internal static class TopologyFileReader
             OmitArgs = map.Texts("omitArgs") ?? [],
             Patches = [.. PatchFields.Read(map)],
             CisHardening = map.Boolean("cisHardening") ?? false,
+            KeepBootstrap = map.Boolean("keepBootstrap") ?? false,
             ManagedBy = Choice<EtcdManager>(map, "managedBy") ?? EtcdManager.EtcdHa,
             Unmanaged = (map.Items("unmanaged") ?? []).Aggregate(EtcdUnmanagedFiles.None, (all, item) => all | Unmanaged(map, item)),
             Ssh = map.Map("ssh", "ssh", TopologyFileFields.Ssh) is YamlMapReader ssh ? SshOptions(new EtcdSshSettings(), ssh) : new(),

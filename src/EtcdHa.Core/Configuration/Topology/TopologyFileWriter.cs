@@ -49,6 +49,7 @@ internal sealed class TopologyFileWriter
         _yaml.Text(0, "caKeyHost", topology.CaKeyHost);
         _yaml.Flag(0, "throughSsh", topology.ThroughSsh ? true : null);
         _yaml.Flag(0, "cisHardening", topology.CisHardening ? true : null);
+        _yaml.Flag(0, "keepBootstrap", topology.KeepBootstrap ? true : null);
         Texts(0, "unmanaged", topology.Unmanaged.Unless(EtcdUnmanagedFiles.None)?.ToString().Split(", "));
         KubeletFields.Write(_yaml, 0, topology.Kubelet);
         Sans(0, topology.ServerCertSans, topology.PeerCertSans);

@@ -16,6 +16,9 @@ internal enum ManifestChange
 
     /// <summary>The member is repaired, restored, renamed or moved, so its name, address or bootstrap flags change.</summary>
     Identity,
+
+    /// <summary>Only <c>initial-cluster-state</c> changes, to <c>existing</c>.</summary>
+    Bootstrap,
 }
 
 /// <summary>A manifest from a host. A command edits only what it has to, and keeps the rest, including comments and drift.</summary>
@@ -35,9 +38,14 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
             return null;
         }
 
-        EtcdPod desired = EtcdPod.Parse(EtcdManifest.Write(topology, member))!;
         JsonObject pod = EtcdPod.JsonOf(Text);
         var flags = new PodFlags(EtcdPod.ContainerOf(pod));
+        if (Change == ManifestChange.Bootstrap)
+        {
+            return flags.IsEditable ? WithoutBootstrap(pod, flags) : null;
+        }
+
+        EtcdPod desired = EtcdPod.Parse(EtcdManifest.Write(topology, member))!;
         bool hasVersion = topology.ManagedBy == EtcdManager.Kubeadm || TrySetVersion(pod, found, desired, topology, member);
         if (!hasVersion || (Change == ManifestChange.Identity && !flags.IsEditable))
         {
@@ -92,6 +100,12 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
         bool Listens(string flag) => EtcdUrls.Parse(desired.Settings.GetValueOrDefault(flag)).Where(url => !url.IsLocal)
             .All(url => EtcdUrls.Parse(edited.Settings.GetValueOrDefault(flag))
                 .Any(own => own == url || (own.IsWildcard && own.Port == url.Port)));
+    }
+
+    private string WithoutBootstrap(JsonObject pod, PodFlags flags)
+    {
+        flags[InitialClusterState.Flag] = InitialClusterState.Existing;
+        return Write(pod);
     }
 
     private bool TrySetVersion(JsonObject pod, EtcdPod found, EtcdPod desired, EtcdTopology topology, EtcdMember member)

@@ -33,6 +33,7 @@ internal static partial class FirstTopology
             Ssh = given.Ssh,
             ThroughSsh = given.ThroughSsh,
             CisHardening = given.CisHardening,
+            KeepBootstrap = given.KeepBootstrap,
             Kubelet = WithSettingsOfHosts(given.Kubelet, found),
             ExtraArgs = InConfiguredOrder(read.Topology.ExtraArgs, config),
             Members = [.. InConfiguredOrder(read.Topology, config).Select(Complete)],

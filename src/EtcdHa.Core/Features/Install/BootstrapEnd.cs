@@ -1,58 +1,172 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Ends a first installation: records the cluster's UID, and sets <c>initial-cluster-state=existing</c> on all members.</summary>
-internal static class BootstrapEnd
+/// <summary>
+/// Ends a first installation, once every member is installed and healthy: records the cluster's UID, and sets
+/// <c>initial-cluster-state=existing</c> in the hosts' manifests. Until then, the hosts have a record of the unfinished installation.
+/// </summary>
+internal sealed class BootstrapEnd(ClusterContext context, PlanRequest request)
 {
-    public static bool IsUnfinished(ClusterContext context)
-        => context.Guard?.Facts.Members.Any(host => host.Recorded(OperationKind.Installation) is not null) == true;
+    /// <summary>Receives the topology with the cluster's ID and UID.</summary>
+    public Action<EtcdTopology> TopologyRecorded { get; init; } = _ => { };
 
-    public static Task BeginAsync(ClusterContext context, CancellationToken cancellationToken)
-        => new OperationRecord(OperationKind.Installation).BeginAsync(context.Hosts, cancellationToken);
+    public bool HasFinished { get; private set; }
 
-    /// <param name="context">The cluster, with its recorded ID.</param>
-    /// <param name="isJustStarted">Whether this command started the cluster. Nothing depends on such a cluster yet.</param>
-    public static async Task RunAsync(ClusterContext context, PlanRequest request, bool isJustStarted, CancellationToken cancellationToken)
+    public bool IsFirstInstallation
+        => context.Topology.ClusterId is null || Hosts.Any(host => host.Recorded(OperationKind.Installation) is not null);
+
+    private EtcdMember[] Restarting => IsDue && !KeepsFlag ? [.. context.Topology.Members.Where(MayBootstrap)] : [];
+
+    private bool IsDue => IsFirstInstallation && context.Topology.Members.All(member => IsTarget(member) || IsInstalled(member));
+
+    private bool KeepsFlag => context.Topology.KeepBootstrap && !request.Settings.DisableBootstrap;
+
+    // Empty in the preview of a step of the guide, which contacts no host.
+    private IEnumerable<HostFacts> Hosts => context.Guard?.Facts.OwnHosts ?? [];
+
+    /// <param name="isConfirmed">Whether the operator confirms the plan. If not, a cluster that has clients is not restarted.</param>
+    public Phase After(Installer installer, bool isConfirmed)
     {
-        await ClusterRecorder.UpdateAsync(context, cancellationToken);
-        EtcdTopology topology = context.Topology;
+        Phase phase = KeepsFlag
+            ? new("record-uid", "Wait until etcd is healthy, and record the cluster's UID")
+            : new("disable-bootstrap", "Keep the members from starting an empty cluster if they ever lose their data");
+        phase = phase with
+        {
+            Pending =
+            [
+                .. Change.OnCluster("record the cluster's UID when all members are healthy"),
+                .. Change.On(Restarting, "set initial-cluster-state=existing in the manifest, and restart etcd"),
+            ],
+            Apply = token => RunAsync(installer, isConfirmed, token),
+        };
+        return phase.When(IsDue && installer.Planned is not { CompletePlan: null });
+    }
+
+    /// <summary>Checks whether the cluster is known to have clients. The restarts check that again.</summary>
+    public async Task<bool> HasClientsAsync(CancellationToken cancellationToken)
+    {
+        if (Restarting.Length == 0 || context.Guard?.Facts.RunningClusterId is null)
+        {
+            return false;
+        }
+
+        EtcdMember[] running = [.. Hosts.Where(host => host.Etcd.IsRunning).Select(host => host.Member)];
+        IReadOnlyDictionary<EtcdMember, UidKey> keys =
+            await UidKey.ReadAllAsync(context.Etcd, context.Topology, running, context.Events.Verbose, cancellationToken);
+        return keys.Values.Any(ShowsClients);
+    }
+
+    // The UID key is the only write of EtcdHa.
+    private static bool ShowsClients(UidKey key) => key.Revision > KnownRevision.Empty + (key.Uid is null ? 0 : 1);
+
+    private bool IsTarget(EtcdMember member) => request.Members.Any(target => target.Name == member.Name);
+
+    private bool IsInstalled(EtcdMember member) => EtcdOf(member)?.Manifest is not null;
+
+    private bool MayBootstrap(EtcdMember member) => EtcdOf(member)?.NextStart?[InitialClusterState.Flag] != InitialClusterState.Existing;
+
+    private HostEtcd? EtcdOf(EtcdMember member) => Hosts.FirstOrDefault(host => host.Member.Name == member.Name)?.Etcd;
+
+    private async Task RunAsync(Installer installer, bool isConfirmed, CancellationToken cancellationToken)
+    {
+        if (installer.HasFailedHost)
+        {
+            return;
+        }
+
+        // The record must exist before the topology has an ID, or the next run would not resume.
+        PlanningResult planned = installer.Planned!;
+        ClusterContext cluster = context.With(installer.Topology);
+        if (!installer.HasRecordedInstallation && Hosts.All(host => host.Recorded(OperationKind.Installation) is null))
+        {
+            await new OperationRecord(OperationKind.Installation).BeginAsync(context.Hosts, cancellationToken);
+        }
+
+        if (await InstallCheck.AwaitNewClusterAsync(cluster, planned, cancellationToken) is not { } topology)
+        {
+            return;
+        }
+
+        TopologyRecorded(topology);
+        cluster = cluster.With(topology);
+        await cluster.NewQuorumGuard().LockAsync(topology.Members, cancellationToken);
+        await ClusterRecorder.UpdateAsync(cluster, cancellationToken);
+        UidKey key = await cluster.Etcd.CallAsync(topology, topology.Members[0], UidKey.Read(needsQuorum: true), cancellationToken);
+        if (key.Uid is null && topology.ClusterUid is not null)
+        {
+            throw new EtcdClusterException(EtcdError.ClusterUidUnavailable, topology, "it was not written") { Subject = topology };
+        }
+
+        await DisableAsync(cluster, ShowsClients(key), isConfirmed, cancellationToken);
+        await OperationRecord.EndAsync(context.Hosts, OperationKind.Installation, cancellationToken);
+        HasFinished = true;
+    }
+
+    private async Task DisableAsync(ClusterContext cluster, bool hasClients, bool isConfirmed, CancellationToken cancellationToken)
+    {
+        Dictionary<string, KeptManifest> manifests = await ReadManifestsAsync(cluster, cancellationToken);
+        EtcdMember[] members = [.. cluster.Topology.Members.Where(member => manifests.ContainsKey(member.Name))];
+        if (members.Length == 0)
+        {
+            return;
+        }
+
+        if (hasClients && !isConfirmed)
+        {
+            const string Restarts = "restart the members to turn bootstrapping off, although clients have begun to use the cluster";
+            throw new EtcdClusterException(EtcdError.PlanChanged, cluster.Topology, Restarts) { Subject = cluster.Topology };
+        }
 
         // Without clients, the cluster need not be stable between the restarts, and a cluster of one or two may lose its quorum.
-        bool isInUse = !isJustStarted && await HasClientsAsync(context, cancellationToken);
-        ClusterContext restarting = isInUse ? context : context with
+        ClusterContext restarting = hasClients ? cluster : cluster with
         {
-            Settings = context.Settings with { StabilityPeriod = TimeSpan.Zero, MayLoseQuorum = topology.Members.Count < 3 },
-            Events = context.Events with { Warning = text => context.Events.Verbose($"{text}") },
+            Settings = cluster.Settings with { StabilityPeriod = TimeSpan.Zero, MayLoseQuorum = cluster.Topology.Members.Count < 3 },
+            Events = cluster.Events with { Warning = text => cluster.Events.Verbose($"{text}") },
         };
         var failures = new HostFailures(restarting.Events);
         QuorumGuard guard = restarting.NewQuorumGuard();
-        request = request with { Topology = topology, Settings = request.Settings with { DisableBootstrap = true } };
+        PlanRequest edit = request with { Topology = cluster.Topology, Kept = manifests };
 
         // Members that restart together would wait for each other in InitialCorruptCheck, which takes longer than one after another.
-        await restarting.With(failures.Events).RollAsync(guard, topology.Members, RestartAsync, cancellationToken);
+        await restarting.With(failures.Events).RollAsync(guard, members, RestartAsync, cancellationToken);
         failures.ThrowIfAny();
-        await OperationRecord.EndAsync(context.Hosts, OperationKind.Installation, cancellationToken);
 
         async Task RestartAsync(EtcdMember member, CancellationToken token)
         {
-            context.Events.Progress(member, "Disabling bootstrapping");
-            HostSession session = await context.Hosts.OpenAsync(member, token);
-            MemberTarget target = request.Target(member, session);
+            cluster.Events.Progress(member, "Disabling bootstrapping");
+            HostSession session = await cluster.Hosts.OpenAsync(member, token);
+            MemberTarget target = edit.Target(member, session);
             var tools = new ChangeTools(restarting.Log, new QuorumGuardHook(guard, session, target));
             await StaticPodInstaller.InstallAsync(session, target, expected: null, EtcdManifestGenerator.Native, tools, token);
         }
     }
 
-    private static async Task<bool> HasClientsAsync(ClusterContext context, CancellationToken cancellationToken)
+    // Returns the manifests that must change, by member name. kubeadm or the operator may have written them, so only the flag changes.
+    private async Task<Dictionary<string, KeptManifest>> ReadManifestsAsync(ClusterContext cluster, CancellationToken cancellationToken)
     {
-        EtcdTopology topology = context.Topology;
-        UidKey key = await context.Etcd.CallAsync(topology, topology.Members[0], UidKey.Read(needsQuorum: true), cancellationToken);
+        EtcdMember[] members = Restarting;
+        string?[] texts = await Task.WhenAll(members.Select(async member
+            => await (await cluster.Hosts.OpenAsync(member, cancellationToken)).QueryAsync(HostEtcd.ManifestQuery, cancellationToken)));
+        Dictionary<string, KeptManifest> manifests = [];
+        foreach ((EtcdMember member, string? text) in members.Zip(texts))
+        {
+            if (text is null || EtcdPod.Parse(text) is not { } pod)
+            {
+                throw MemberRestart.NotInstalled(await cluster.Hosts.OpenAsync(member, cancellationToken), member);
+            }
 
-        // The UID key is the first write.
-        return key.Revision > KnownRevision.Empty + 1;
+            if (pod.Settings.GetValueOrDefault(InitialClusterState.Flag) != InitialClusterState.Existing)
+            {
+                manifests[member.Name] = new(text, ManifestChange.Bootstrap);
+            }
+        }
+
+        return manifests;
     }
 }

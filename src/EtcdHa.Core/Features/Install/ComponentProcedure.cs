@@ -10,6 +10,11 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal sealed class ComponentProcedure(ClusterContext context, PlanRequest request, HostComponent component) : Procedure(context)
 {
+    private BootstrapEnd? _end;
+
+    /// <summary>Whether the cmdlet asks for confirmation even if the plan is routine.</summary>
+    public bool ConfirmsRoutinePlan { get; init; }
+
     public override bool WritesStagingFolder => false;
     public override bool UsesGeneratedFiles => component.Kind != EtcdComponent.Kubelet;
 
@@ -19,9 +24,16 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
         bool choosesCaKeyHost = component.Kind == EtcdComponent.Files && CaKeyPlacement.MayChoose(request.Topology);
         ConcurrentQueue<Failure> leftOut = [];
         PlanningResult? planned = Context.Settings.IsDryRun ? null : await InspectAsync(choosesCaKeyHost, leftOut, cancellationToken);
-        var installer = new Installer(Context, () => planned?.Request ?? request) { Planned = planned, Only = component };
+        _end = component is StaticPodComponent ? new(Context, request) { TopologyRecorded = topology => Topology = topology } : null;
+        var installer = new Installer(Context, () => planned?.Request ?? request)
+        {
+            Planned = planned,
+            Only = component,
+            RecordsInstallation = _end?.IsFirstInstallation == true,
+        };
         string? caKeyHost = planned is null ? request.Topology.Members[0].Name : planned.Plan.Topology.CaKeyHost;
-        bool isDisruptive = planned?.Rolling.Count > 0;
+        bool rollsMembers = planned?.Rolling.Count > 0;
+        bool isDisruptive = rollsMembers || (_end is not null && await _end.HasClientsAsync(cancellationToken));
         return new($"{component.Summary}. Hosts that are already up to date are not changed",
         [
             new Phase("choose-ca-key-host", "Choose the host that gets the CA's private key")
@@ -30,15 +42,26 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
                 Apply = token => Task.Run(() => RecordCaKeyHost(caKeyHost), token),
             }.When(choosesCaKeyHost && caKeyHost is not null && planned?.Members.Count != 0),
             .. installer.Phases,
+            .. _end is null ? [] : new[] { _end.After(installer, isConfirmed: isDisruptive || ConfirmsRoutinePlan) },
         ])
         {
             LeftOut = [.. leftOut.OrderBy(failure => failure.Member!.Name, StringComparer.Ordinal)],
             LocksOnDemand = !isDisruptive,
             Lock = token => QuorumGuard.LockAsync(planned!.Members, token),
             IsRoutine = !isDisruptive,
-            BriefDetails = isDisruptive ? PlanText.Brief(planned!.Plan) : null,
-            Downtime = isDisruptive ? PlanText.Downtime(planned!.Plan) : null,
+            BriefDetails = rollsMembers ? PlanText.Brief(planned!.Plan) : null,
+            Downtime = rollsMembers ? PlanText.Downtime(planned!.Plan) : null,
         };
+    }
+
+    protected override ValueTask CloseAsync()
+    {
+        if (_end?.HasFinished == true)
+        {
+            Context.Events.Notice(FirstInstallation.NextSteps(Topology, Context.StagingPath, isComplete: true, canBootstrap: false, []));
+        }
+
+        return ValueTask.CompletedTask;
     }
 
     private async Task<PlanningResult> InspectAsync(

@@ -27,7 +27,7 @@ internal static class FirstInstallation
         }
 
         lines.Add(isComplete ? "Next steps:" : "Next steps, when all members are healthy:");
-        if (canBootstrap)
+        if (canBootstrap && !topology.KeepBootstrap)
         {
             ClusterFacts built = new(topology, new(stagingPath), [], default);
             lines.Add(StepText.Describe(built.Commands.DisableBootstrap().ToAction(built, EtcdActionTiming.Now)).AsItem());

@@ -83,6 +83,20 @@ internal sealed record InstallCheck
             : context.Topology;
     }
 
+    /// <summary>Waits until all members of the topology are healthy, and reports those that are not.</summary>
+    /// <returns>The topology with the cluster's ID; null if a member is not healthy.</returns>
+    public static async Task<EtcdTopology?> AwaitNewClusterAsync(
+        ClusterContext context, PlanningResult planned, CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(planned.Members.Select(async member => await (await context.Hosts.OpenAsync(member, cancellationToken))
+            .QueryAsync([EtcdProcess.WaitForAny(context.Topology)], cancellationToken)));
+        (IReadOnlyList<EtcdEndpointHealth> rows, bool isHealthy) =
+            await new InstallCheck().AwaitHealthAsync(context, planned, [.. context.Topology.Members], cancellationToken);
+        EtcdTopology topology =
+            TopologyStore.RecordFirstBuild(context.Topology, context.StagingPath, rows, context.Events.Warning, ClusterUid.New());
+        return isHealthy ? topology : null;
+    }
+
     // Waiting does not clear the NOSPACE alarm, and raising the quota takes an installation while the alarm is still active.
     private static bool IsOnlyFull(EtcdEndpointHealth row) => row is { HasQuorum: true, Alarms: ["NOSPACE"] };
 

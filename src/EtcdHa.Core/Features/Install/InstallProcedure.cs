@@ -15,42 +15,22 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
     /// <summary>Whether the checks of Test-EtcdHost run before the confirmation.</summary>
     public bool ChecksHosts { get; init; }
 
-    /// <summary>Whether a first installation ends by disabling bootstrapping.</summary>
-    public bool EndsBootstrap { get; init; }
-
     protected override ProcedurePlan Plan(PlanningResult state)
     {
         EtcdPlan plan = state.Plan;
         bool startsCluster = !plan.IsEmpty && !plan.Hosts.Any(host => host.IsEtcdRunning) && request.Members.Count >= plan.Quorum;
-        bool installsAllMembers = request.Members.Count == plan.Topology.Members.Count;
-        bool endsBootstrap = EndsBootstrap && installsAllMembers && IsFirstInstallation(plan.Topology);
+        var end = new BootstrapEnd(Context, request) { TopologyRecorded = topology => Topology = topology };
         var installer = new Installer(Context, () => state.Request)
         {
             Planned = state,
             Check = new() { AcceptsFailedHosts = true, ReportsHealth = true, FoundHealthy = () => _isHealthy = true },
-            BeforeStart = async token =>
-            {
-                if (endsBootstrap)
-                {
-                    await BootstrapEnd.BeginAsync(Context, token);
-                }
-            },
+            RecordsInstallation = end.IsFirstInstallation,
             TopologyRecorded = topology => Topology = topology,
         };
         return new(PlanText.IsFirst(plan) ? $"Install {plan.Topology}" : $"Apply the topology to the existing cluster {plan.Topology}",
         [
             .. installer.Phases,
-            new Phase("disable-bootstrap", "Keep the members from starting an empty cluster if they ever lose their data")
-            {
-                Pending = Change.On(request.Members, "set initial-cluster-state=existing in the manifest, and restart etcd"),
-                Apply = async token =>
-                {
-                    if (!installer.HasFailedHost)
-                    {
-                        await BootstrapEnd.RunAsync(Context.With(Topology), request, startsCluster, token);
-                    }
-                },
-            }.When(endsBootstrap),
+            end.After(installer, isConfirmed: true),
             new Phase("first-backup", "Take the first scheduled backup")
             {
                 Pending = Change.OnCluster("run the backup service"),
@@ -103,6 +83,4 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
 
         return ValueTask.CompletedTask;
     }
-
-    private bool IsFirstInstallation(EtcdTopology topology) => topology.ClusterId is null || BootstrapEnd.IsUnfinished(Context);
 }

@@ -37,10 +37,16 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
     /// <summary>Refuses the plan that the first phase has made, by throwing.</summary>
     public Func<EtcdPlan, CancellationToken, Task> RequirePlan { get; init; } = (_, _) => Task.CompletedTask;
 
-    public PhaseAction BeforeStart { get; init; } = _ => Task.CompletedTask;
+    /// <summary>Whether a host that gets a manifest also gets the record that <see cref="BootstrapEnd"/> removes.</summary>
+    public bool RecordsInstallation { get; init; }
+
+    public bool HasRecordedInstallation { get; private set; }
 
     /// <summary>Receives the topology whenever a phase has recorded something in it.</summary>
     public Action<EtcdTopology> TopologyRecorded { get; init; } = _ => { };
+
+    /// <summary>The planned topology, with what the phases have recorded in it.</summary>
+    public EtcdTopology Topology { get => field ?? Plan.Topology; private set; }
 
     public bool HasChangedHost { get; private set; }
 
@@ -190,7 +196,6 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
             throw new HostsFailedException();
         }
 
-        await BeforeStart(cancellationToken);
         HostQuery[] waits = [.. starting.Select(CorruptCheckOf).OfType<HostQuery>()];
         if (waits.Length < starting.Length)
         {
@@ -280,7 +285,8 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
             bool isFirst = _visited.TryAdd(member.Name, true);
             bool isCurrent = session.IsLocked || context.Clock.GetElapsedTime(_planned.ObservedAt) < InspectionMaxAge;
             var steps = new PlannedSteps(_planned.StepsOn(member), session.HostName, context.Events.Verbose, () => HasChangedHost = true);
-            var tools = new ChangeTools(context.Log, new QuorumGuardHook(guard, session, target, steps))
+            IChangeHook hook = RecordsInstallation ? new InstallationRecordHook(session, steps, () => HasRecordedInstallation = true) : steps;
+            var tools = new ChangeTools(context.Log, new QuorumGuardHook(guard, session, target, hook))
             {
                 KubeletTimeout = context.Settings.KubeletTimeout,
                 EtcdVerifiesKubelet = Only is null && !facts.Etcd.MayRun,
@@ -317,7 +323,8 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
 
     private async Task VerifyAsync(CancellationToken cancellationToken)
     {
-        TopologyRecorded(await Check.RunAsync(Context, _planned!, Remaining, cancellationToken));
+        Topology = await Check.RunAsync(Context, _planned!, Remaining, cancellationToken);
+        TopologyRecorded(Topology);
         if (!Check.AcceptsFailedHosts)
         {
             _failures.ThrowIfAny();

@@ -104,9 +104,7 @@ internal static class StaticPodInstaller
         string desired = manifest ?? target.Manifest;
         if (target.Kept is null)
         {
-            desired = InitialClusterState.For(target.Topology, desired);
-            string kept = BootstrapFlags.Keep(target.Topology, desired, found);
-            desired = target.Settings.DisableBootstrap && InitialClusterState.IsNew(kept) ? desired : kept;
+            desired = WithBootstrapFlags(target, desired, found);
         }
 
         RefuseOtherUser(target, found, answer.State.Paths[target.Topology.DataDir]);
@@ -128,6 +126,20 @@ internal static class StaticPodInstaller
         {
             yield return $"{target.HostName}: the kubelet runs every file in the manifest folder, including {string.Join(", ", others)}.";
         }
+    }
+
+    private static string WithBootstrapFlags(MemberTarget target, string desired, string? found)
+    {
+        EtcdTopology topology = target.Topology;
+        bool staysNew = topology.KeepBootstrap && found is not null && InitialClusterState.IsNew(found);
+        desired = staysNew ? InitialClusterState.AsNew(desired) : InitialClusterState.For(topology, desired);
+        string manifest = BootstrapFlags.Keep(topology, desired, found);
+        if (!target.Settings.DisableBootstrap || topology.ClusterId is null)
+        {
+            return manifest;
+        }
+
+        return new KeptManifest(manifest, ManifestChange.Bootstrap).Edit(topology, target.Member) ?? manifest;
     }
 
     // The data would have to change its owner between the stop of the old pod and the start of the new one.

@@ -110,6 +110,13 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter]
     public SwitchParameter CisHardening { get; set; }
 
+    /// <summary>
+    /// Keeps the kubeadm guide's initial-cluster-state=new in the manifests after the installation. Members that lose their data can then
+    /// start an empty cluster by themselves.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter KeepBootstrap { get; set; }
+
     /// <summary>The etcd data directory on the hosts.</summary>
     [Parameter, ValidateNotNullOrEmpty]
     public string DataDir { get; set; } = EtcdTopology.DefaultDataDirectory;
@@ -391,6 +398,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
             ExtraEnvs = ExtraEnvs,
             Patches = PatchesDirectory is null ? [] : ReadPatches(PatchesDirectory),
             CisHardening = CisHardening,
+            KeepBootstrap = KeepBootstrap,
             ServerCertSans = ServerCertSans,
             PeerCertSans = PeerCertSans,
             InitialClusterToken = isGenerated ? Core.Configuration.Topology.InitialClusterToken.New(RandomNumberGenerator.GetBytes)

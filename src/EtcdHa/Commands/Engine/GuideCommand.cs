@@ -12,9 +12,6 @@ namespace EtcdHa.Commands;
 /// </summary>
 public abstract class GuideCommand : ClusterCommand
 {
-    // Whether the cmdlet asks for confirmation even if no running member is disrupted.
-    private bool _confirmsRoutinePlan;
-
     /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNull, TopologyTransformation]
@@ -25,6 +22,9 @@ public abstract class GuideCommand : ClusterCommand
 
     /// <summary>Whether the cmdlet may stop or restart a running member.</summary>
     private protected virtual bool MayDisruptMembers => false;
+
+    /// <summary>Whether the cmdlet asks for confirmation even if no running member is disrupted.</summary>
+    private protected bool ConfirmsRoutinePlan { get; private set; }
 
     private protected sealed override bool ChangesClusters => true;
     private protected sealed override bool IsGuideStep => true;
@@ -41,7 +41,7 @@ public abstract class GuideCommand : ClusterCommand
         bool hasDefaultPreference = !MyInvocation.BoundParameters.ContainsKey("Confirm")
             && LanguagePrimitives.TryConvertTo(GetVariableValue("ConfirmPreference"), out ConfirmImpact preference)
             && preference == ConfirmImpact.High;
-        _confirmsRoutinePlan = !MayDisruptMembers || IsDryRun || !hasDefaultPreference;
+        ConfirmsRoutinePlan = !MayDisruptMembers || IsDryRun || !hasDefaultPreference;
     }
 
     /// <summary>Checks a member without contacting its host. A member that fails is left out.</summary>
@@ -61,7 +61,7 @@ public abstract class GuideCommand : ClusterCommand
             return;
         }
 
-        if (!_confirmsRoutinePlan)
+        if (!ConfirmsRoutinePlan)
         {
             await cluster.BeginChangesAsync();
         }
@@ -102,6 +102,6 @@ public abstract class GuideCommand : ClusterCommand
             await cluster.WriteErrorsAsync(e.Failures, cancellationToken);
         }
 
-        async Task<bool> ConfirmAsync(PlanPrompt plan) => (plan.IsRoutine && !_confirmsRoutinePlan) || await cluster.ConfirmAsync(plan);
+        async Task<bool> ConfirmAsync(PlanPrompt plan) => (plan.IsRoutine && !ConfirmsRoutinePlan) || await cluster.ConfirmAsync(plan);
     }
 }

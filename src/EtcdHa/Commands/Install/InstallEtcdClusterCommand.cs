@@ -18,7 +18,8 @@ namespace EtcdHa.Commands;
 /// operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Install and about_EtcdHa_ChangeSetting.</para>
 /// </remarks>
-/// <parameter name="Member">The members to install or update. The other hosts are not changed.</parameter>
+/// <parameter name="Member">The members to install or update. The other hosts are not changed, unless this completes a new cluster.
+/// Bootstrapping is then turned off on all members.</parameter>
 /// <example>
 /// <summary>Set up a cluster</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Install-EtcdCluster</code>
@@ -60,8 +61,8 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
 
     /// <summary>
     /// Changes each member's initial-cluster-state flag from 'new' to 'existing', and restarts one member at a time. With 'new', members
-    /// that lose their data start an empty cluster. A first installation with this cmdlet makes the change by itself. Use this switch for
-    /// a cluster that was built by hand or with the guide's single steps.
+    /// that lose their data start an empty cluster. A first installation makes the change by itself. Use this switch for a cluster that
+    /// was built by hand or with EtcdHa 0.1.0, or whose topology has keepBootstrap.
     /// </summary>
     [Parameter]
     public SwitchParameter DisableBootstrap { get; set; }
@@ -90,7 +91,6 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
         return new InstallProcedure(context, new PlanRequest(context.Topology, members, context.StagingPath, settings))
         {
             ChecksHosts = !SkipPreflight,
-            EndsBootstrap = true,
         };
     }
 }

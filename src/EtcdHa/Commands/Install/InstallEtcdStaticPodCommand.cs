@@ -16,9 +16,13 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet first checks the member's files on each host, such as its certificates and keys. If these files are invalid, the cmdlet
 /// does not install the manifest on that host. Members that are not running start together, because a new cluster forms only when a
 /// majority is up.</para>
+/// <para>When all members of a new cluster are installed, the cmdlet waits until they are healthy, records the cluster's UID, and turns
+/// bootstrapping off, which restarts one member at a time. If that fails, run the cmdlet again. While members are missing, the cmdlet does
+/// not wait. See about_EtcdHa_Concepts.</para>
 /// <para>If the manifests of running members change, these members restart one at a time, the leader last. Each member restarts only after
 /// the other members have been healthy for 5 seconds. If a member does not recover, its old manifest is restored and the remaining members
-/// are not changed. By default, the cmdlet prompts for confirmation only before it restarts or stops a running etcd.</para>
+/// are not changed. By default, the cmdlet prompts for confirmation only before it restarts or stops a running etcd, and not for a
+/// new cluster that no client has written to.</para>
 /// <para>If a member has already run, the cmdlet refuses to change its data directory, name, peer URL or initial-cluster setting. After
 /// such a change, etcd would start as a new, empty member.</para>
 /// <para>See about_EtcdHa_Install.</para>
@@ -66,8 +70,8 @@ public sealed class InstallEtcdStaticPodCommand : GuideCommand
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     /// <summary>
-    /// How long to wait until it is safe to restart each member, and for the cluster to become healthy afterwards. Specify a duration such
-    /// as 90s or 5m, or a number of seconds.
+    /// How long to wait for the cluster to become healthy, and until it is safe to restart each member. Specify a duration such as 90s or
+    /// 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
@@ -88,5 +92,8 @@ public sealed class InstallEtcdStaticPodCommand : GuideCommand
         => new ComponentProcedure(
             context,
             new(context.Topology, members, context.StagingPath, new() { StaleData = StaleData }),
-            new StaticPodComponent { Generator = Generator, SkipsFileCheck = SkipFileCheck, IsAlone = true });
+            new StaticPodComponent { Generator = Generator, SkipsFileCheck = SkipFileCheck, IsAlone = true })
+        {
+            ConfirmsRoutinePlan = ConfirmsRoutinePlan,
+        };
 }

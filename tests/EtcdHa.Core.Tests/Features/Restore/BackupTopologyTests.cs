@@ -20,7 +20,7 @@ public sealed class BackupTopologyTests
         [typeof(EtcdTopology)] = "Name Members KubernetesVersion KubeadmApiVersion Image ImageRepository ImageTag ImageName ImageDigest "
             + "DataDir CertificatesDir ClientPort PeerPort MetricsPort EncryptionAlgorithm CertificateValidityPeriod "
             + "CaCertificateValidityPeriod "
-            + "Kubelet ThroughSsh HealthCheckTimeout ExtraArgs ExtraEnvs OmitArgs Patches CisHardening ManagedBy Unmanaged "
+            + "Kubelet ThroughSsh HealthCheckTimeout ExtraArgs ExtraEnvs OmitArgs Patches CisHardening KeepBootstrap ManagedBy Unmanaged "
             + "ServerCertSans PeerCertSans InitialClusterToken InitialClusterTokenGenerated ClusterId ClusterUid MemberListGuessed Ssh "
             + "ControlPlane ControlPlaneCertificatesDir BackupSchedule",
         [typeof(EtcdMember)] = "Name Address DnsName Ssh ClientPort PeerPort MetricsPort ServerCertSans PeerCertSans ExtraArgs "
@@ -82,6 +82,7 @@ public sealed class BackupTopologyTests
             caKeyHost: none
             throughSsh: true
             cisHardening: true
+            keepBootstrap: true
             unmanaged: [Kubelet]
             kubelet: {cgroupDriver: cgroupfs}
             serverCertSANs: [a.example.com]

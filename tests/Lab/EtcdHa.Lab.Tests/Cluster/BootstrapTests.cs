@@ -98,7 +98,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void The_guide_steps_write_cluster_state_new_and_DisableBootstrap_changes_it_to_existing()
+    public void DisableBootstrap_changes_the_flag_of_a_cluster_that_was_started_as_in_the_guide()
     {
         using OperatorFolder folder = OperatorFolder.BuildByGuide(clusters.Reset());
         Assert.All(Hosts, host => Assert.Equal("new", StateOf(host)));

@@ -36,10 +36,9 @@ internal sealed class HandBuiltCluster
     {
         Root = clusters.Reset();
 
-        // The guide's steps leave no UID on the hosts or in etcd, as with a cluster that another tool has built.
         using (var builder = OperatorFolder.Create(Root + "/builder", imageTag: OldVersion + "-0"))
         {
-            builder.Succeed(OperatorFolder.GuideSteps);
+            builder.StartAsInGuide();
         }
 
         Hosts[0].Ctl("ctl put kept yes");

@@ -57,6 +57,7 @@ public sealed class OldGuideTests(OwnClusters clusters)
             host.Root("openssl x509 -noout -text -nameopt oneline -in /etc/kubernetes/pki/etcd/healthcheck-client.crt")
                 .Replace("O=", "O = ", StringComparison.Ordinal),
             StringComparison.Ordinal);
+        Assert.Contains("cluster-state=existing", host.Root("pgrep -ax etcd"), StringComparison.Ordinal);
         host.Root("podman healthcheck run etcd-etcd");
     }
 }

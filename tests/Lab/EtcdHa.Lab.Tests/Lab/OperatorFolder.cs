@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests.Lab;
@@ -7,7 +8,7 @@ namespace EtcdHa.Lab.Tests.Lab;
 /// <c>T</c> imports the topology file as it is at that moment.</summary>
 internal sealed class OperatorFolder : IDisposable
 {
-    /// <summary>The pipeline of the guide's single steps. Unlike Install-EtcdCluster, it leaves initial-cluster-state=new.</summary>
+    /// <summary>The pipeline of the guide's single steps.</summary>
     public const string GuideSteps = """
         T | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet | Copy-EtcdMemberFiles |
             Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait
@@ -47,11 +48,11 @@ internal sealed class OperatorFolder : IDisposable
         return folder;
     }
 
-    /// <summary>Builds a cluster with <see cref="GuideSteps"/>.</summary>
+    /// <summary>Builds a cluster with <see cref="StartAsInGuide"/>.</summary>
     public static OperatorFolder BuildByGuide(string path)
     {
         OperatorFolder folder = Create(path);
-        folder.Succeed(GuideSteps);
+        folder.StartAsInGuide();
         return folder;
     }
 
@@ -98,6 +99,26 @@ internal sealed class OperatorFolder : IDisposable
     /// <summary>Returns a PowerShell expression for the SSH target of a host.</summary>
     public static string SshTarget(LabHost host) => $"(New-EtcdSshTarget ubuntu@{host.Address} -ConnectTimeout 5 "
         + $"-IdentityFile '{LabEnvironment.Key}' -KnownHostsFile '{LabEnvironment.KnownHosts}')";
+
+    /// <summary>
+    /// Builds the topology's cluster, and places the manifests without the module. As after the kubeadm guide, the members have
+    /// initial-cluster-state=new, and there is no UID on the hosts or in etcd.
+    /// </summary>
+    public void StartAsInGuide()
+    {
+        const string Steps = "T | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet | Copy-EtcdMemberFiles";
+        Parallel.ForEach(Succeed($"{Steps} | New-EtcdStaticPodManifest").As<EtcdStaticPodManifest>(), manifest =>
+        {
+            LabHost host = LabEnvironment.Hosts(5).First(candidate => candidate.Address == manifest.Member.Address);
+            host.Root($"""
+                umask 077
+                mkdir -p '{manifest.Topology.DataDir}'
+                echo {Convert.ToBase64String(Encoding.UTF8.GetBytes(manifest.Content))} | base64 -d > /etc/kubernetes/new.yaml
+                mv /etc/kubernetes/new.yaml {MemberData.Manifest}
+                """);
+        });
+        Succeed("T | Test-EtcdClusterHealth -Wait");
+    }
 
     /// <summary>A colleague's copy of this folder, as it is now.</summary>
     public OperatorFolder Copy(string suffix)

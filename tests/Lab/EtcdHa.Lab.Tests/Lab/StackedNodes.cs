@@ -35,7 +35,7 @@ internal sealed class StackedNodes : IDisposable
         using (var builder = OperatorFolder.Create(root + "/builder", members, imageTag, kubernetesVersion, keyAlgorithm))
         {
             File.AppendAllText(builder.TopologyFile, settings);
-            builder.Succeed(OperatorFolder.GuideSteps);
+            builder.StartAsInGuide();
             Staging = builder.Staging;
         }
 

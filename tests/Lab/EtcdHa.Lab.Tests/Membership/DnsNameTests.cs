@@ -77,7 +77,7 @@ public sealed partial class DnsNameTests(OwnClusters clusters) : IDisposable
         PointInfra2At(Hosts[2]);
         using (OperatorFolder builder = Create(root + "/builder"))
         {
-            builder.Succeed(OperatorFolder.GuideSteps);
+            builder.StartAsInGuide();
         }
 
         Hosts[1].Root($"""

@@ -26,7 +26,7 @@ internal sealed class StackedCluster : IDisposable
         using (var builder = OperatorFolder.Create(root + "/builder", string.Join(", ", Old.Select(h => $"{h.Name}={h.Address}"))))
         {
             File.AppendAllText(builder.TopologyFile, "extraArgs:\n  listen-client-urls: https://0.0.0.0:2379\n  max-wals: \"7\"\n");
-            builder.Succeed(OperatorFolder.GuideSteps);
+            builder.StartAsInGuide();
         }
 
         Old[0].Ctl("ctl put kept yes");

@@ -106,7 +106,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         string root = clusters.Reset();
         using var prod = OperatorFolder.Build(root + "/prod", $"p0={hosts[1].Address}");
         using var test = OperatorFolder.Create(root + "/test", $"t0={hosts[0].Address}");
-        test.Succeed(OperatorFolder.GuideSteps);
+        test.StartAsInGuide();
         string snapshot = prod.Succeed("(T | Backup-EtcdCluster ../backups).Path").As<string>().Single();
         hosts[0].Root($"""
             echo {Convert.ToBase64String(File.ReadAllBytes(snapshot))} | base64 -d > /var/lib/etcd/s.db

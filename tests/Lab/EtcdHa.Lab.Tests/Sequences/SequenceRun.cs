@@ -72,9 +72,13 @@ internal sealed partial class SequenceRun : IDisposable
         {
             ImportStackedNodes();
         }
+        else if (_script.FollowsGuide)
+        {
+            _workstation.Folder.StartAsInGuide();
+        }
         else
         {
-            _workstation.Folder.Succeed(_script.FollowsGuide ? OperatorFolder.GuideSteps : "T | Install-EtcdCluster -SkipPreflight");
+            _workstation.Folder.Succeed("T | Install-EtcdCluster -SkipPreflight");
         }
 
         _workstation.SaveVersion();

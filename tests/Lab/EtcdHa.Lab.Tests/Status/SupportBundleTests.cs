@@ -13,7 +13,7 @@ public sealed class SupportBundleTests(OwnClusters clusters)
     public void A_marker_in_each_kind_of_secret_is_on_the_hosts_but_not_in_the_bundle()
     {
         using OperatorFolder folder = OperatorFolder.Create(clusters.Reset(), imageTag: HandBuiltCluster.OldVersion + "-0");
-        folder.Succeed(OperatorFolder.GuideSteps);
+        folder.StartAsInGuide();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         PlantInRequests(hosts[0]);
         using IDisposable unit = PlantInKubelet(hosts[1]);
