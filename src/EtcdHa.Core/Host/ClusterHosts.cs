@@ -153,7 +153,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// <summary>Queries a host for a safety check. Returns null if the host is unreachable or cannot run the query.</summary>
     /// <exception cref="EtcdTimeoutException">The host is connected, but has not answered.</exception>
     public async Task<T?> QueryIfReachableAsync<T>(EtcdMember member, HostQuery<T> query, CancellationToken cancellationToken)
-        where T : class
+        where T : class?
     {
         try
         {
@@ -167,7 +167,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
 
     /// <summary>Returns null if the query fails or times out. Nothing may be concluded from that.</summary>
     public async Task<T?> TryQueryAsync<T>(EtcdMember member, HostQuery<T> query, TimeSpan time, CancellationToken cancellationToken)
-        where T : class
+        where T : class?
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(time);

@@ -131,11 +131,11 @@ internal sealed class ApiServerSearch(HostSession session, string host, int port
     }
 
     // A runtime that hangs must not cost the other results.
-    private async Task<bool?> HasImageAsync(HostQuery<string> image, CancellationToken cancellationToken)
+    private async Task<bool?> HasImageAsync(HostQuery<string?> image, CancellationToken cancellationToken)
     {
         try
         {
-            return (await session.QueryAsync(image, cancellationToken)).Length > 0;
+            return await session.QueryAsync(image, cancellationToken) is { } found ? found.Length > 0 : null;
         }
         catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
         {

@@ -10,6 +10,9 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
 
     public object? Value { get; init; }
 
+    /// <summary>The program that reported <see cref="Value"/>, if other programs would report another value.</summary>
+    public string? Tool { get; init; }
+
     /// <summary>The shell commands that apply the remedy on the host.</summary>
     public IReadOnlyList<CommandLine> Commands { get; init; } = [];
 

@@ -67,13 +67,21 @@ internal static class ImageCheck
 
     private static string Script(ImageTool tool, string image) => $$"""
         {{tool.QueryScript(image)}}{{ImageTool.PrintFound}}
-        [ -n "$found" ] || printf 'registry|%s\n' "$(connect {{PosixShell.Join(Registry(image).Host, Registry(image).Port)}})"
+        [ -n "$found$failure" ] || printf 'registry|%s\n' "$(connect {{PosixShell.Join(Registry(image).Host, Registry(image).Port)}})"
 
         """.ReplaceLineEndings("\n");
 
     private static CheckResult Evaluate(
         EtcdHostCheckKind kind, ImageTool tool, string image, RemoteAnswer answer, string prefix, string remedy)
     {
+        if (answer.Value(prefix + "image-error") is { } error)
+        {
+            string reason = RemoteText.LastDistinct([error], 1);
+            return Warn(
+                kind, $"{tool.Name} could not find out whether {image} has been pulled: {reason}",
+                "Check that the container runtime is running and answers.");
+        }
+
         string? found = answer.Value(prefix + "image")?.Trim();
         if (found is null)
         {
@@ -82,7 +90,7 @@ internal static class ImageCheck
 
         if (found.Length > 0)
         {
-            return Pass(kind, $"{image} is present", ImageTool.DigestIn(found));
+            return Pass(kind, $"{image} is present", ImageTool.DigestIn(found)) with { Tool = tool.Name };
         }
 
         (string host, string port) = Registry(image);
@@ -126,7 +134,8 @@ internal static class ImageCheck
                 return result;
             }
 
-            IEnumerable<string> ofImage = results.Where(other => other?.Target == result.Target).Select(r => r?.Value).OfType<string>();
+            IEnumerable<string> ofImage = results.Where(other => other?.Target == result.Target && other.Tool == result.Tool)
+                .Select(r => r?.Value).OfType<string>();
             string common = ofImage.GroupBy(id => id).MaxBy(same => same.Count())!.Key;
             return digest == common ? result : result with
             {

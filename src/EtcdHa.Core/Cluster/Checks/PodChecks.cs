@@ -51,7 +51,7 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
     public bool? HasImage { get; set; }
 
     /// <summary>Looks for the manifest's image, if the kubelet should have started the pod from it, and has not; otherwise null.</summary>
-    public HostQuery<string>? ImageQuery
+    public HostQuery<string?>? ImageQuery
     {
         get
         {

@@ -12,6 +12,6 @@ done
 { answer crictl version || :; } | while read -r name value; do
     if [ "$name" = RuntimeVersion: ]; then printf 'about-runtime|%s\n' "$value"; fi
 done
-{ answer crictl images -q --no-trunc "$image" || :; } | while read -r digest; do
-    printf 'about-digest|%s\n' "$digest"
+{ answer crictl inspecti --quiet --output table "$image" || :; } | while read -r name value; do
+    if [ "$name" = ID: ]; then printf 'about-digest|sha256:%s\n' "${value#sha256:}"; fi
 done

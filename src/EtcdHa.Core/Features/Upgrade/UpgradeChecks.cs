@@ -262,9 +262,10 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         var lacking = new List<string>();
         foreach (string image in Hops.Select(EtcdImage.For).Distinct())
         {
-            if (tool is null || await hosts.QueryIfReachableAsync(member, tool.Query(image), cancellationToken) is null or "")
+            string? found = tool is null ? null : await hosts.QueryIfReachableAsync(member, tool.Query(image), cancellationToken);
+            if (found is null or "")
             {
-                lacking.Add(image);
+                lacking.Add(found is null ? $"{image} if it is missing, which could not be checked" : image);
             }
         }
 

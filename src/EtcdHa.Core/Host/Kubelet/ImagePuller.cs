@@ -1,4 +1,5 @@
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Transport.Shell;
 
@@ -80,19 +81,29 @@ internal static class ImagePuller
         {
             log.Verbose($"{target.HostName}: {tool.Name} pull {image}");
             RemoteOutput output = await session.RunAsync("pull " + image, PullScript(tool, runtime, image), wait, cancellationToken);
+            bool wasUnknown = output.Answer.Value("unknown") is not null;
             if (output.ExitCode == PullFailed)
             {
-                string errorText = RemoteText.LastLines(output.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
-                throw new EtcdHostException(errorId, target.HostName, tool.Name, image, errorText, setting) { Subject = target.Member };
+                string settings = wasUnknown ? "" : IgnoredSettings(tool, runtime, image);
+                string errorText = RemoteText.LastLines(output.ErrorOutput.Span) + settings;
+                EtcdHostException error = new(errorId, target.HostName, tool.Name, image, errorText, setting) { Subject = target.Member };
+                if (wasUnknown)
+                {
+                    error.Advice = "The container runtime did not report its images either. To check the runtime, run:"
+                        + CommandText.For(target.Topology, "Test-EtcdHost");
+                }
+
+                throw error;
             }
 
             bool wasPresent = output.ThrowIfFailed().Answer.Value("present") is not null;
+            string reason = wasUnknown ? "the runtime did not report whether it had the image" : "absent";
             EtcdStepResult step = new()
             {
                 Action = "Pull image",
                 Target = image,
                 Change = wasPresent ? EtcdChange.Unchanged : EtcdChange.Created,
-                Reason = wasPresent ? "" : "absent",
+                Reason = wasPresent ? "" : reason,
             };
             return (step, ImageTool.DigestIn(output.Text));
         }
@@ -160,11 +171,13 @@ internal static class ImagePuller
             """;
     }
 
+    // A slow runtime may miss the time limit of the query and still pull, so only a failed pull is an error.
     private static string PullScript(ImageTool tool, ObservedRuntime? runtime, string image) => $$"""
         {{tool.QueryScript(image)}}if [ -n "$found" ]; then printf 'present|%s\n' "$found"; exit 0; fi
+        [ -z "$failure" ] || echo 'unknown|'
         {{HostsScript(runtime?.RegistryConfigPath, ImageTool.RegistryOf(image))}}
         {{tool.Pull}} >&2 || exit {{PullFailed}}
-        found=$(inspect_image 2>/dev/null) || found=
+        inspect_image
         printf 'pulled|%s\n' "$found"
         """.ReplaceLineEndings("\n");
 }

@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>A tool that pulls container images, such as crictl, and the shell commands that invoke it.</summary>
 /// <param name="Inspect">The shell command that prints details of the image named in <c>$image</c>, including its ID or digest. If the host
-/// lacks the image, the command prints nothing or fails.</param>
+/// lacks the image, the command prints nothing, or fails with an error that says so.</param>
 /// <param name="Pull">The shell command that pulls the image named in <c>$image</c>. For ctr, <c>$hosts</c> names the directory that
 /// configures the registry's mirrors.</param>
 /// <param name="Run">The start of a shell command that runs a program in a container of the image <c>$image</c>. The container has no
@@ -13,9 +13,12 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// if the tool can run only pods, not single containers.</param>
 internal sealed partial record ImageTool(string Name, string Inspect, string Pull, string? Run)
 {
-    /// <summary>Prints <c>$found</c> as one line that starts with <c>image|</c>. Must run after <see cref="QueryScript"/>.</summary>
+    /// <summary>
+    /// Prints <c>$found</c> as one line that starts with <c>image|</c>, or else <c>$failure</c> after <c>image-error|</c>. Must run after
+    /// <see cref="QueryScript"/>.
+    /// </summary>
     public const string PrintFound = """
-        printf 'image|%s\n' "$(printf '%s' "$found" | tr '\n' ' ')"
+        printf 'image%s|%s\n' "${failure:+-error}" "$(printf '%s' "$found$failure" | tr '\n' ' ')"
 
         """;
 
@@ -60,19 +63,35 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
         return TagBeforeDigest().Replace(image, "@");
     }
 
-    /// <summary>Sets <c>$image</c>, and stores the image's details in <c>$found</c>, which is empty if the host lacks the image.</summary>
+    /// <summary>
+    /// Sets <c>$image</c>, and stores the image's details in <c>$found</c>. If the tool could not find out, <c>$failure</c> has its last
+    /// error. Both are empty if the host lacks the image. <c>inspect_image</c> repeats the query.
+    /// </summary>
+    /// <remarks>The tools have the same exit code for an absent image and a runtime that does not answer.</remarks>
     public string QueryScript(string image) => $$"""
-        image={{PosixShell.Quote(image)}}
-        inspect_image() { {{Inspect}}; }
-        found=$(inspect_image 2>/dev/null) || found=
+        image={{PosixShell.Quote(IgnoresRuntimeSettings ? CanonicalName(image) : image)}}
+        inspect_image() {
+            found= failure=
+            reply=$({ details=$({{Inspect}}) && printf 'inspected|%s' "$details"; } 2>&1) || :
+            case $reply in
+                *'inspected|'*) found=${reply##*'inspected|'} ;;
+                *[Nn]'o such image'* | *'image not known'*) ;;
+                *) failure=$(printf '%s\n' "${reply:-no message}" | tail -n 1) ;;
+            esac
+        }
+        inspect_image
 
         """.ReplaceLineEndings("\n");
 
-    /// <summary>The result is the image's details; empty if the host lacks the image.</summary>
-    public HostQuery<string> Query(string image) => new(QueryScript(image) + PrintFound, answer => answer.Value("image")?.Trim() ?? "");
+    /// <summary>The result is the image's details; empty if the host lacks the image, and null if the tool could not find out.</summary>
+    public HostQuery<string?> Query(string image) => new(QueryScript(image) + PrintFound, answer => answer.Value("image")?.Trim());
 
-    /// <summary>The <c>sha256:…</c> ID or digest in a tool's output; null if there is none.</summary>
-    public static string? DigestIn(string text) => Digest().Match(text) is { Success: true } digest ? digest.Value : null;
+    /// <summary>
+    /// The <c>sha256:…</c> value in a tool's output; null if there is none. crictl reports the image's ID, and the other tools usually
+    /// the digest of a manifest, so only values from the same tool can be compared.
+    /// </summary>
+    public static string? DigestIn(string text)
+        => Digest().Match(text) is { Success: true } digest ? "sha256:" + digest.Groups["hex"].Value : null;
 
     // The tools that share the runtime's image store, best first. Docker does not share containerd's store, although it runs on containerd.
     private static string[] Preference(EtcdContainerRuntime? runtime) => runtime switch
@@ -92,9 +111,11 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
         string ctr = endpoint is null ? "ctr -n k8s.io" : PosixShell.Join("ctr", "-a", endpoint["unix://".Length..], "-n", "k8s.io");
         return name switch
         {
-            "crictl" => new(name, crictl + " images -q --no-trunc \"$image\"", crictl + " pull \"$image\"", null),
+            // "crictl images" would list all images, because containerd ignores its filter.
+            "crictl" => new(name, crictl + " inspecti --quiet --output table \"$image\"", crictl + " pull \"$image\"", null),
             "ctr" => new(
-                name, ctr + " images ls name==\"$image\" | sed 1d", ctr + " images pull ${hosts:+--hosts-dir \"$hosts\"} \"$image\"",
+                name, $"list=$({ctr} images ls name==\"$image\") && printf '%s\\n' \"$list\" | sed 1d",
+                ctr + " images pull ${hosts:+--hosts-dir \"$hosts\"} \"$image\"",
                 ctr + " run --rm --env ETCDCTL_API=3 --mount \"type=bind,src=$folder,dst=/work,options=rbind:rw\""
                     + " --cwd /work \"$image\" \"$container\""),
             "podman" => new(
@@ -108,6 +129,7 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     [GeneratedRegex(":[^/:@]+@", RegexOptions.CultureInvariant)]
     private static partial Regex TagBeforeDigest();
 
-    [GeneratedRegex("sha256:[0-9a-f]{64}", RegexOptions.CultureInvariant)]
+    // CRI-O's IDs have no prefix.
+    [GeneratedRegex("(sha256:|ID: )(?<hex>[0-9a-f]{64})", RegexOptions.CultureInvariant)]
     private static partial Regex Digest();
 }

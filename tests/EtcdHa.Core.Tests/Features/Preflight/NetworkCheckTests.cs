@@ -147,6 +147,29 @@ public sealed class NetworkCheckTests
     }
 
     [Fact]
+    public void The_ID_from_crictl_is_not_compared_with_the_digest_from_ctr()
+    {
+        CheckResult?[] results = [Image("crictl", 'a'), Image("crictl", 'a'), Image("ctr", 'b')];
+
+        Assert.Equal(results, ImageCheck.WarnOnDigestMismatch(results));
+
+        static CheckResult Image(string tool, char digit) => ImageCheck.Evaluate(
+            Subject(), Facts($"kubelet|v1.33.13\ntool|{tool}\nsocket|containerd|/run/containerd/containerd.sock"),
+            Answer("image|sha256:" + new string(digit, 64)));
+    }
+
+    [Fact]
+    public void A_runtime_that_does_not_answer_about_an_image_is_a_warning_with_its_error()
+    {
+        HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock");
+
+        CheckResult result = ImageCheck.Evaluate(Subject(), facts, Answer("image-error|connection refused"));
+
+        Assert.Equal(EtcdCheckSeverity.Warning, result.Severity);
+        Wording.Mentions(result.Finding, "crictl", "connection refused");
+    }
+
+    [Fact]
     public void Images_that_differ_between_hosts_are_reported_and_missing_images_are_ignored()
     {
         CheckResult?[] results = [Image("a"), Image("b"), null, Image(null), Image("a")];

@@ -10,6 +10,7 @@ using EtcdHa.Core.Features.Status.Html;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Features.Install;
 using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Tests.Host.Kubelet;
 
 namespace EtcdHa.Core.Tests.Features.Status;
 
@@ -58,7 +59,7 @@ public sealed class DriftReaderTests
 
         Assert.Equal(("v1.36.3", "2.0.5"), (host.Kubelet?.Version, host.CriVersion));
         Assert.Equal("registry.k8s.io/etcd:3.6.8-0", host.Image);
-        Assert.Equal(("sha256:" + new string('e', 64), "crictl"), host.ImageDigest);
+        Assert.Equal((FakeImageTool.Id, "crictl"), host.ImageDigest);
         Assert.Equal("Test OS 1 <b>", host.OperatingSystem);
         Assert.False(string.IsNullOrEmpty(host.Kernel) || string.IsNullOrEmpty(host.Kubelet?.HostName));
     }
@@ -120,7 +121,7 @@ public sealed class DriftReaderTests
     public async Task A_missing_kubelet_is_reported_and_a_hanging_image_tool_only_loses_the_digest()
     {
         await using TestCluster cluster = await BuiltAsync();
-        cluster.Host.Install("crictl", "[ \"$1\" != images ] || exit 3");
+        cluster.Host.Install("crictl", "[ \"$1\" != inspecti ] || exit 3");
         cluster.Host.Unit(load: "not-found", active: "inactive", sub: "dead", file: "");
 
         ClusterFacts facts = await ReadAsync(cluster);
@@ -146,8 +147,7 @@ public sealed class DriftReaderTests
         0, TestHost.Run("touch", "-d", "1 hour ago", cluster.Host[DropIn], cluster.Host["/etc/kubernetes/kubelet-etcd.yaml"]));
 
     private static void InstallCrictl(TestHost host)
-        => host.Install(
-            "crictl", $"case $* in *images*) echo sha256:{new string('e', 64)} ;; version) printf 'RuntimeVersion:  2.0.5\\n' ;; esac");
+        => FakeImageTool.Install(host, "crictl", "registry.k8s.io/etcd:3.6.8-0", "registry.example/etcd:1");
 
     private static string Html(ClusterFacts facts) => ReportHtml.Write(ClusterStatus.Of(facts), "ada on ws1", "1.2.3");
 

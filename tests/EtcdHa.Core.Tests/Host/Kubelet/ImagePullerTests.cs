@@ -2,16 +2,16 @@ using System.Net.Sockets;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Tests.Host.Kubelet.FakeImageTool;
 
 namespace EtcdHa.Core.Tests.Host.Kubelet;
 
-/// <summary>Runs the real scripts against fake image tools that log their arguments and store one image.</summary>
+/// <summary>Runs the real scripts against fake image tools.</summary>
 [Integration]
 [Soak]
 public sealed class ImagePullerTests : IDisposable
 {
     private const string Image = "registry.k8s.io/etcd:3.6.8-0";
-    private const string Id = "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
 
     private readonly List<Socket> _sockets = [];
     private readonly List<string> _warnings = [];
@@ -30,7 +30,7 @@ public sealed class ImagePullerTests : IDisposable
             "crictl",
             "containerd/containerd.sock",
             "--runtime-endpoint unix:///var/run/containerd/containerd.sock "
-                + "--image-endpoint unix:///var/run/containerd/containerd.sock images -q --no-trunc IMAGE",
+                + "--image-endpoint unix:///var/run/containerd/containerd.sock inspecti --quiet --output table IMAGE",
             "--runtime-endpoint unix:///var/run/containerd/containerd.sock "
                 + "--image-endpoint unix:///var/run/containerd/containerd.sock pull IMAGE"
         },
@@ -96,6 +96,53 @@ public sealed class ImagePullerTests : IDisposable
         Wording.Approve(_warnings);
     }
 
+    [Theory]
+    [InlineData("containerd/containerd.sock", "/usr/bin/dash")]
+    [InlineData("crio/crio.sock", "/usr/bin/busybox")]
+    [InlineData("cri-dockerd.sock", "/usr/bin/bash")]
+    public async Task Crictl_pulls_an_absent_image_beside_others_and_reports_its_ID_in_one_form(string socket, string shell)
+    {
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, shell, socket);
+        Install(host, "crictl");
+        KubeletFacts facts = await host.Session.QueryAsync(KubeletFacts.Query, TestContext.Current.CancellationToken);
+        Assert.Null(await ImagePuller.DigestAsync(host.Session, Image, facts, TestContext.Current.CancellationToken));
+
+        EtcdHostImage pulled = await PullAsync(host);
+
+        Assert.Equal((EtcdChange.Created, Id), (pulled.Status, pulled.Digest));
+        Assert.Equal((Id, "crictl"), await ImagePuller.DigestAsync(host.Session, Image, facts, TestContext.Current.CancellationToken));
+    }
+
+    [Theory]
+    [InlineData("crictl", "containerd/containerd.sock")]
+    [InlineData("ctr", "containerd/containerd.sock")]
+    [InlineData("podman", "crio/crio.sock")]
+    [InlineData("docker", "cri-dockerd.sock")]
+    public async Task An_image_is_neither_absent_nor_present_if_the_runtime_does_not_answer(string tool, string socket)
+    {
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", socket);
+        Install(host, tool);
+        Assert.Equal("", await QueryAsync(host, Image));
+
+        InstallUnanswered(host, tool);
+
+        Assert.Null(await QueryAsync(host, Image));
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
+        Wording.Mentions(error.Message, "connection refused");
+        Wording.Mentions(error.RecommendedAction, "Test-EtcdHost");
+    }
+
+    [Theory]
+    [InlineData("team/etcd:3.5", ImageTool.DockerHub + "/team/etcd:3.5")]
+    [InlineData(Image + "@" + Id, "registry.k8s.io/etcd@" + Id)]
+    public async Task Ctr_finds_an_image_under_the_name_that_the_kubelet_has_stored(string image, string stored)
+    {
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        Install(host, "ctr", stored);
+
+        Assert.Contains(Id, await QueryAsync(host, image), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_host_without_an_image_tool_fails_with_the_list_of_supported_tools()
     {
@@ -135,7 +182,7 @@ public sealed class ImagePullerTests : IDisposable
         Assert.Equal([Image, "registry.invalid/pause:3.9"], result.Steps.Select(s => s.Target));
         Assert.Equal((Image, EtcdChange.Created), (result.Image, result.Status));
 
-        host.Install("crictl", "case $* in *pull*pause*) echo 'no such host' >&2; exit 1 ;; *images*etcd*) echo there ;; esac");
+        host.Install("crictl", "case $* in *pull*pause*) echo 'no such host' >&2; exit 1 ;; *inspecti*etcd*) echo there ;; esac");
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
         Assert.Equal("SandboxImagePullFailed", error.ErrorId);
         Wording.Approve(error.Message);
@@ -258,16 +305,11 @@ public sealed class ImagePullerTests : IDisposable
 
     private static IEnumerable<string> Pulls(TestHost host) => Calls(host).Where(call => call.Contains(" pull ", StringComparison.Ordinal));
 
-    // The fake tool lists the image after the first pull.
-    private static void Install(TestHost host, string tool) => host.Install(tool, $$"""
-        echo "{{tool}} $*" >> {{host.Root}}/{{tool}}.log
-        case $* in
-            *pull*) echo "$*" > {{host.Root}}/{{tool}}.image; echo done ;;
-            *images\ ls*) echo 'REF TYPE DIGEST SIZE'
-                [ ! -f {{host.Root}}/{{tool}}.image ] || echo '{{Image}} application/vnd {{Id}} 22MiB' ;;
-            *images*|*inspect*) [ -f {{host.Root}}/{{tool}}.image ] && echo '{{Id}}' ;;
-        esac
-        """);
+    private static async Task<string?> QueryAsync(TestHost host, string image)
+    {
+        KubeletFacts facts = await host.Session.QueryAsync(KubeletFacts.Query, TestContext.Current.CancellationToken);
+        return await host.Session.QueryAsync(ImagePuller.ToolOf(facts)!.Query(image), TestContext.Current.CancellationToken);
+    }
 
     private static string[] Calls(TestHost host) => [.. Directory.GetFiles(host.Root, "*.log").SelectMany(File.ReadAllLines)];
 

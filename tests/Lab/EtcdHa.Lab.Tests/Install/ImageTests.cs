@@ -27,7 +27,7 @@ public sealed class ImageTests(LabCluster cluster) : LabTest(cluster)
         Assert.All(
             first, row => Assert.Equal((EtcdChange.Created, $"registry.k8s.io/etcd:{Other}", "crictl"), (row.Status, row.Image, row.Tool)));
         Assert.All(second, row => Assert.Equal((EtcdChange.Unchanged, first[0].Digest), (row.Status, row.Digest)));
-        Assert.All(Hosts, host => Assert.Equal(first[0].Digest, host.Root($"crictl images --quiet registry.k8s.io/etcd:{Other}")));
+        Assert.All(Hosts, host => Assert.Equal(first[0].Digest, host.ImageId($"registry.k8s.io/etcd:{Other}")));
     }
 
     [LabFact]
@@ -38,6 +38,6 @@ public sealed class ImageTests(LabCluster cluster) : LabTest(cluster)
         Outcome outcome = Outcome.Of(Run("$unknown | Install-EtcdImage -Member infra1"));
 
         outcome.RequireOneError("ImagePullFailed", "infra1");
-        Assert.EndsWith(": registry.k8s.io/etcd:3.5.999-0: not found", outcome.Error.ToString().TrimEnd(), StringComparison.Ordinal);
+        Assert.EndsWith(": registry.k8s.io/etcd:3.5.999-0: not found\"", outcome.Error.ToString().TrimEnd(), StringComparison.Ordinal);
     }
 }

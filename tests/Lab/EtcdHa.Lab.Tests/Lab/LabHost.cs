@@ -65,6 +65,8 @@ internal sealed record LabHost(string Name, string Address)
     /// <summary>Every file and directory that an installation may change, as text to compare.</summary>
     public string Fingerprint() => Root(FingerprintScript);
 
+    public string ImageId(string image) => Root($"crictl inspecti --output table {image} | sed -n 's/^ID: //p'");
+
     /// <summary>SHA-256 of a file, lower-case hex.</summary>
     public string Sha256(string path) => Root($"sha256sum < '{path}'")[..64];
 

@@ -38,7 +38,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
             string[][] details = Row(page, "hosts", host.Name);
             Assert.Equal((host.Root("uname -n"), host.Root("uname -r")), (details[1][1], details[1][^1]));
             Assert.Equal([host.Root("kubelet --version").Split(' ')[1], "active (running)"], details[2]);
-            Assert.Equal(host.Root($"crictl images --quiet --no-trunc {details[4][0]}"), details[4][1]);
+            Assert.Equal(host.ImageId(details[4][0]), details[4][1]);
 
             string[][][] files = Files(page, host.Name);
             Assert.Equal(host.Name == "infra0" ? 17 : 16, files.Length);
