@@ -6,6 +6,9 @@ namespace EtcdHa.Completion;
 /// <param name="Members">The names of the members; null if a result describes the whole cluster.</param>
 internal sealed record EarlierResults(EtcdTopology Topology, string[]? Members, string? StagingPath, EtcdFailedMember[] FailedMembers)
 {
+    /// <summary>The results that come from Test-EtcdHost.</summary>
+    public EtcdHostCheck[] HostChecks { get; private init; } = [];
+
     /// <summary>Reads one result, or an array of results. Returns null for any other value.</summary>
     /// <exception cref="EtcdTopologyException"><c>ResultsOfSeveralClusters</c>.</exception>
     public static EarlierResults? Of(object? value)
@@ -36,7 +39,10 @@ internal sealed record EarlierResults(EtcdTopology Topology, string[]? Members, 
             topologies[0],
             members.Any(names => names.Length == 0) ? null : [.. members.SelectMany(names => names).Distinct()],
             folders[0],
-            [.. results.Select(result => result.BaseObject).OfType<EtcdMemberResult>().SelectMany(result => result.FailedMembers)]);
+            [.. results.Select(result => result.BaseObject).OfType<EtcdMemberResult>().SelectMany(result => result.FailedMembers)])
+        {
+            HostChecks = [.. results.Select(result => result.BaseObject).OfType<EtcdHostCheck>()],
+        };
     }
 
     private static object? Property(PSObject result, string name) => result.Properties[name]?.Value;

@@ -169,7 +169,10 @@ public abstract class ClusterCommand : MemberCommand
         FleetCluster cluster, IPipeline pipeline, ListedHosts connector, CancellationToken cancellationToken)
     {
         await using var work = new ClusterWork(
-            cluster.Topology, cluster.Members, cluster.StagingPath, ThrottleLimit, Activity, pipeline, connector, Targets);
+            cluster.Topology, cluster.Members, cluster.StagingPath, ThrottleLimit, Activity, pipeline, connector, Targets)
+        {
+            IsRepeated = IsRepeated,
+        };
         _unfinished[cluster] = work;
         try
         {

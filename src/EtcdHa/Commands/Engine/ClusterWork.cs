@@ -59,6 +59,9 @@ internal sealed class ClusterWork(
     /// <summary>Whether the cluster is a copy that the command is about to create. It has no status to take next steps from.</summary>
     public bool IsDrill { get; set; }
 
+    /// <summary>Selects the warnings that the operator has already seen.</summary>
+    public Predicate<Message> IsRepeated { get; init; } = _ => false;
+
     public ClusterHosts Hosts => field ??= new(_silent, member => targets.Resolve(member, topology)) { Silent = _silent };
 
     public EtcdClusterClient Etcd => _etcd ??= NewClient();
@@ -103,7 +106,7 @@ internal sealed class ClusterWork(
     public RunEvents Events => new()
     {
         Verbose = pipeline.WriteVerbose,
-        Warning = pipeline.WriteWarning,
+        Warning = Warn,
         Recommend = _followUps.Enqueue,
         Progress = Report,
         Notice = text => pipeline.WriteHost(text, activity),
@@ -136,7 +139,7 @@ internal sealed class ClusterWork(
 
     /// <summary>A session needs a <see cref="HostRun"/> before it may change its host.</summary>
     public HostRun RunOf(RunIdentity identity)
-        => new(identity, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning)) { Timer = _timer };
+        => new(identity, new OperationLog(pipeline.WriteVerbose, Warn)) { Timer = _timer };
 
     /// <summary>Writes an error for each member that fails a check, and leaves it out of <see cref="Members"/>.</summary>
     public void KeepPassing(Action<EtcdMember> check)
@@ -286,6 +289,14 @@ internal sealed class ClusterWork(
     {
         Silent = _silent.Ports,
     };
+
+    private void Warn(Message text)
+    {
+        if (!IsRepeated(text))
+        {
+            pipeline.WriteWarning(text);
+        }
+    }
 
     private void NoteRoute()
     {

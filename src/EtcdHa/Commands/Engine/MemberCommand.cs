@@ -28,6 +28,7 @@ public abstract class MemberCommand : AsyncCmdlet
     private readonly HashSet<(string Cluster, string Members)> _failedHostTests = [];
     private RunIdentity? _run;
     private MemberResults? _collected;
+    private PipedHostWarnings? _hostWarnings;
     private bool _namesMembers;
     private bool _endsPreview;
 
@@ -112,6 +113,9 @@ public abstract class MemberCommand : AsyncCmdlet
     private bool NeedsPassedHostTest
         => this is not TestEtcdHostCommand && MyInvocation.MyCommand is not CmdletInfo { Verb: VerbsCommon.Get };
 
+    /// <summary>Checks whether a warning about hosts only repeats a piped result of Test-EtcdHost.</summary>
+    private protected bool IsRepeated(Message warning) => _hostWarnings?.IsRepeatedBy(warning) == true;
+
     /// <summary>The target that -WhatIf and -Confirm show.</summary>
     private protected virtual string TargetOf(MemberWork work) =>
         IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({new StagingFolder(work.StagingPath).MemberFolder(work.Member)})";
@@ -168,10 +172,23 @@ public abstract class MemberCommand : AsyncCmdlet
         }
     }
 
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        base.Dispose(disposing);
+        _hostWarnings?.Dispose();
+    }
+
     private void Take()
     {
         _run ??= MyInvocation.ToRun();
         TopologyTransformationAttribute.RequireValid(Topology);
+        _hostWarnings ??= new();
+        if (this is not TestEtcdHostCommand)
+        {
+            _hostWarnings.Add(TopologyTransformationAttribute.ResultsOf(Topology)?.HostChecks ?? []);
+        }
+
         if (NeedsPassedHostTest && FailedHostTests.Of(Topology) is { } failed)
         {
             _failedHostTests.Add(($"{Topology}", failed));
@@ -238,6 +255,14 @@ public abstract class MemberCommand : AsyncCmdlet
 
     private protected sealed override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
+        foreach (Message warning in _hostWarnings?.Messages ?? [])
+        {
+            pipeline.WriteWarning(warning);
+
+            // With -WarningAction Stop, the work must not begin.
+            await pipeline.DrainAsync();
+        }
+
         foreach ((string cluster, string members) in _failedHostTests)
         {
             Verdict?.MarkIncomplete();

@@ -29,7 +29,7 @@ namespace EtcdHa.Commands;
 /// <para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest
 /// folder. The cmdlet does not pull images, install software or change any configuration.</para>
 /// <para>If any host fails, the later cmdlets of the pipeline skip its whole cluster, whatever the error preference. Warnings do not
-/// fail, and neither does a problem that the installation fixes.</para>
+/// fail, and neither does a problem that the installation fixes. The cmdlet that receives the results shows their warnings.</para>
 /// <para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the
 /// cmdlet returns one Boolean instead of both.</para>
 /// <para>See about_EtcdHa_Install.</para>
