@@ -74,6 +74,9 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
     /// <summary>Whether the procedure may use or overwrite generated files in the staging folder. It then refuses edited ones.</summary>
     public virtual bool UsesGeneratedFiles => WritesStagingFolder;
 
+    /// <summary>Returns the text that the operator sees after a run without errors; null if there is none.</summary>
+    public Func<Message>? Afterword { get; protected set; }
+
     protected ClusterContext Context => context;
 
     /// <summary>The one quorum guard that all phases share.</summary>

@@ -67,6 +67,11 @@ internal sealed class Runner
             throw new ProcedureFailedException(result, [.. runner._failures]);
         }
 
+        if (procedure.Afterword is { } afterword)
+        {
+            context.Events.Notice(afterword());
+        }
+
         return result;
     }
 

@@ -142,6 +142,20 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         return deleted;
     });
 
+    /// <summary>Moves a file or a subfolder into another folder, which is created for its owner only.</summary>
+    public void MoveInto(string path, string folder) => Guard(path, () =>
+    {
+        CheckFolders(Path.GetDirectoryName(path)!);
+        if (!Directory.Exists(folder))
+        {
+            CreatePrivateFolder(folder);
+            new StagingFiles(folder).WriteGitIgnore();
+        }
+
+        Directory.Move(path, Path.Combine(folder, Path.GetFileName(path)));
+        return true;
+    });
+
     /// <summary>Lists the direct subfolders of a folder, excluding links. The list is empty if the folder does not exist.</summary>
     public IReadOnlyList<string> Folders(string path) => Guard<IReadOnlyList<string>>(path, () =>
     {

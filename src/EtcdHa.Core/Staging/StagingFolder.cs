@@ -90,6 +90,8 @@ internal sealed class StagingFolder
 
     private string DowngradePath => Join(Path, "downgrade.txt");
 
+    private string[] RecordPaths => [DowngradePath, RecordPath, LostHostsPath, RestoreSourcePath];
+
     /// <summary>Whether the folder has any certificate or key, of the CA or of a member. A new CA would not match them.</summary>
     public bool HasCertificates => File.Exists(CaCertificatePath) || File.Exists(CaKeyPath)
         || Files.Folders(Path).Any(folder => CertificateFileNames().Any(name => File.Exists(Join(folder, name))));
@@ -262,10 +264,7 @@ internal sealed class StagingFolder
             }
 
             removed.AddRange(DeleteGenerated(TopologyPath));
-            removed.AddRange(Files.Delete(DowngradePath));
-            removed.AddRange(Files.Delete(RecordPath));
-            removed.AddRange(Files.Delete(LostHostsPath));
-            removed.AddRange(Files.Delete(RestoreSourcePath));
+            removed.AddRange(RecordPaths.SelectMany(Files.Delete));
             removed.AddRange(Files.Delete(Join(Path, WorkstationJournal.FileName)));
             removed.AddRange(Snapshots.Remove());
             removed.AddRange(Files.DeleteGitIgnore());
@@ -279,6 +278,19 @@ internal sealed class StagingFolder
 
         remaining.Sort(StringComparer.Ordinal);
         return new StagingRemoval(removed, remaining);
+    }
+
+    /// <summary>
+    /// Lists the files and subfolders that belong to the folder's cluster, with the topology last. The lock, the journal and the operator's
+    /// own files are not among them.
+    /// </summary>
+    public IReadOnlyList<string> ClusterEntries()
+    {
+        string[] memberFiles = [KubeadmConfigName, .. CertificateFileNames()];
+        IEnumerable<string> members = Files.Folders(Path).Where(folder => memberFiles.Any(name => File.Exists(Join(folder, name))));
+        string[] entries =
+            [.. members, Join(Path, CertificatesName), .. RecordPaths, .. Snapshots.List(), OriginalOf(TopologyPath), TopologyPath];
+        return [.. entries.Where(System.IO.Path.Exists)];
     }
 
     /// <summary>Deletes the files of a member that was renamed or removed. The caller holds the folder's lock.</summary>

@@ -158,7 +158,15 @@ internal static class TopologyFiles
         }
         else if (TopologyFile.Write(Exported(existing)) != TopologyFile.Write(At(path, topology)))
         {
-            Edit(path, _ => replace ? topology : throw new EtcdStagingException(EtcdError.FileAlreadyExists, path));
+            if (!replace)
+            {
+                throw new EtcdStagingException(EtcdError.FileAlreadyExists, path)
+                {
+                    Advice = "Specify another -Path, or use -Force to update the file. A file for the same cluster keeps its identity.",
+                };
+            }
+
+            Edit(path, _ => topology);
         }
 
         if (withSchema)

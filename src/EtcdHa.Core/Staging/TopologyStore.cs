@@ -121,6 +121,42 @@ internal static class TopologyStore
             => copy with { ClusterId = copy.ClusterId ?? clusterId, ClusterUid = copy.ClusterUid ?? uid };
     }
 
+    /// <summary>Returns the topology of a new cluster with the same hosts and settings.</summary>
+    public static EtcdTopology WithoutIdentity(EtcdTopology topology) => topology with
+    {
+        ClusterId = null,
+        ClusterUid = null,
+        InitialClusterToken = null,
+        InitialClusterTokenGenerated = true,
+        MemberListGuessed = false,
+    };
+
+    /// <summary>
+    /// Moves the cluster's files from the staging folder to another one, and then removes the identity from the operator's file. Until both
+    /// are done, one of the copies still prevents a second bootstrap.
+    /// </summary>
+    /// <exception cref="EtcdHaException">A file cannot be moved or written.</exception>
+    public static EtcdTopology ForgetIdentity(EtcdTopology topology, string stagingPath, string keptPath)
+    {
+        var folder = new StagingFolder(stagingPath);
+        foreach (string entry in folder.ClusterEntries())
+        {
+            folder.Files.MoveInto(entry, keptPath);
+        }
+
+        EtcdTopology fresh = WithoutIdentity(topology);
+        if (topology.Path == folder.TopologyPath)
+        {
+            WriteStaged(fresh, stagingPath);
+        }
+        else if (topology.Path is not null)
+        {
+            EditFile(topology, stagingPath, WithoutIdentity);
+        }
+
+        return fresh;
+    }
+
     /// <summary>
     /// Records the cluster ID and UID if a health check shows that the cluster bootstrapped from this staging folder has a quorum.
     /// </summary>

@@ -102,11 +102,7 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryCollec
     public void WriteWarning(Message text)
         => Post(() => cmdlet.Warn(text.WithProse((line, _) => TerminalText.Cut(line, 2 * TerminalText.MaxSentence))));
 
-    public void WriteHost(Message text, string source) => Post(() =>
-    {
-        var message = new HostInformationMessage { Message = MessageRenderer.ForConsole(text, cmdlet.CurrentFolder()) };
-        cmdlet.WriteInformation(new(message, source) { Tags = { "PSHOST" } });
-    });
+    public void WriteHost(Message text, string source) => Post(() => cmdlet.Show(text, source));
 
     public void WriteVerbose(string text) => Post(() => cmdlet.WriteVerbose(TerminalText.Line(text, TerminalText.MaxSentence)));
 

@@ -17,6 +17,13 @@ internal static class UserInteraction
     /// <summary>Shows a warning where there is no warning stream: while parameters are bound, and after Ctrl+C.</summary>
     public static void Warn(this PSHost host, Message text, string? folder = null) => host.UI?.WriteWarningLine(WrapWarning(text, folder));
 
+    /// <summary>Writes a text to the information stream, and shows it as Write-Host does.</summary>
+    public static void Show(this PSCmdlet cmdlet, Message text, string source)
+    {
+        var message = new HostInformationMessage { Message = MessageRenderer.ForConsole(text, cmdlet.CurrentFolder()) };
+        cmdlet.WriteInformation(new(message, source) { Tags = { "PSHOST" } });
+    }
+
     /// <summary>The folder where relative paths start; null if the current location is not in the file system.</summary>
     public static string? CurrentFolder(this PSCmdlet cmdlet) => cmdlet.SessionState.Path.CurrentLocation.AsFolder();
 

@@ -28,6 +28,11 @@ internal static partial class CommandText
     public static CommandLine Refresh(EtcdTopology topology, string stagingPath)
         => Assigned(topology, WithStaging(topology, stagingPath, "Import-EtcdCluster", "-Refresh"));
 
+    /// <summary>Returns the commands that build a new, empty cluster on the hosts of one that has been uninstalled.</summary>
+    public static Message NewCluster(EtcdTopology topology, string stagingPath) => Message.Join(
+        Assigned(topology, WithStaging(topology, stagingPath, "Uninstall-EtcdCluster", "-ForgetIdentity"), "Topology"),
+        WithStaging(topology, stagingPath, "Install-EtcdCluster"));
+
     /// <summary>Assigns the result of a command to the operator's variable, if the topology has no file that the command saves.</summary>
     /// <param name="property">The property of the first result that has the topology; null if the result is the topology.</param>
     public static CommandLine Assigned(EtcdTopology topology, CommandLine command, string? property = null)

@@ -1,6 +1,8 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Features.Uninstall;
+using EtcdHa.Core.Host.DataDirectory;
 using static EtcdHa.EtcdError;
 
 namespace EtcdHa.Core.Features.Status;
@@ -25,6 +27,13 @@ internal static class ErrorAdvice
     {
         var facts = (ClusterFacts)status.Facts!;
         error.Findings = status.Findings;
+        if (error.Id == BootstrapRefused && WasUninstalled(facts))
+        {
+            error.Advice = "The cluster has been uninstalled. Get-EtcdCluster shows how to get its data back. To build a new, empty "
+                + "cluster on these hosts instead, run:" + CommandText.NewCluster(facts.Topology, facts.Staged.Path);
+            return;
+        }
+
         IReadOnlyList<EtcdAction> own = Planner.Plan(facts, ErrorProposals.CommandsFor(facts, error));
         EtcdAction[] steps = [.. Planner.Runnable(own.Concat(status.NextSteps)).Take(MaxSteps)];
         if (steps.Length > 0)
@@ -55,5 +64,13 @@ internal static class ErrorAdvice
             error.Advice = "A drill needs reachable hosts that no cluster uses. Specify others in -Address, or first remove an earlier "
                 + "drill with Uninstall-EtcdCluster and that drill's topology file.";
         }
+    }
+
+    // A reinstalled host has no renamed data, and a host that was wiped by hand still has its record.
+    private static bool WasUninstalled(ClusterFacts facts)
+    {
+        bool isGone = facts.Topology.Members.All(m => facts.HostOf(m) is { Records.Count: 0 } host && !MemberRemover.HasEtcd(host));
+        int withRenamedData = facts.Hosts.Count(host => host.OtherDatabases.Any(other => OtherDatabase.IsLeftOnPurpose(other.Path)));
+        return isGone && withRenamedData >= facts.Majority;
     }
 }

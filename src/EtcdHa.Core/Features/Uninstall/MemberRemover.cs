@@ -26,6 +26,9 @@ internal static class MemberRemover
     public static bool IsPresent(EtcdTopology topology, HostFacts host) => host.Etcd.IsRunning || host.Files.Count > 0
         || host.KubeletUnit!.Arguments.Contains(RemovalPaths.Of(topology, host.Member).KubeletArgument);
 
+    /// <summary>Unlike <see cref="IsPresent"/>, ignores the files that the guide's steps write before the manifest.</summary>
+    public static bool HasEtcd(HostFacts host) => host.IsInstalled || !host.Etcd.IsEmpty;
+
     public static bool HasBackupTimer(HostFacts host) => host.Files.Intersect(BackupUnits.Paths).Any();
 
     /// <summary>Stops etcd, and renames the member's data directory, certificates and kubelet configuration.</summary>

@@ -1,10 +1,13 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Uninstall;
 
@@ -19,6 +22,9 @@ internal sealed record UninstallState(IReadOnlyList<HostFacts> Hosts, IReadOnlyL
     /// <summary>True if running members will be stopped while the rest of the cluster stays in service.</summary>
     public bool MustKeepQuorum { get; init; }
 
+    /// <summary>Whether the topology or the staging folder still has anything of the cluster.</summary>
+    public bool IsRemembered { get; init; }
+
     public EtcdMember[] Running => [.. Hosts.Where(host => host.Etcd.IsRunning).Select(host => host.Member)];
 
     /// <summary>Empty if none of the members is running.</summary>
@@ -31,6 +37,9 @@ internal sealed record UninstallState(IReadOnlyList<HostFacts> Hosts, IReadOnlyL
 /// </summary>
 internal sealed class UninstallProcedure(ClusterContext context, UninstallRequest request) : Procedure<UninstallState>(context)
 {
+    /// <summary>Whether to prepare the topology and the staging folder for a new cluster. No host may have etcd or its data.</summary>
+    public bool ForgetsIdentity { get; init; }
+
     public override bool WritesStagingFolder => false;
 
     protected override ProcedurePlan Plan(UninstallState state)
@@ -38,6 +47,8 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         HostFacts[] present = [.. state.Hosts.Where(host => MemberRemover.IsPresent(Topology, host))];
         HostFacts[] empty = [.. present.Where(host => Context.Guard?.MembersWithoutData.Contains(host.Member) == true)];
         string effect = state.Effect is null ? "" : $" ({state.EffectText})";
+        bool leavesNothing = request.EndsCluster && state.LeftOut.Count == 0 && !state.MustKeepQuorum;
+        Afterword = leavesNothing && !ForgetsIdentity ? NewClusterSteps : null;
         return new($"Uninstall members of {Topology}. Files are renamed, not deleted{effect}",
         [
             new Phase("check-quorum", "Transfer etcd leadership, and verify that the remaining members keep the quorum")
@@ -56,6 +67,13 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
                 "remove-empty-members", "First remove the members that have no data, so that they cannot bootstrap an empty cluster",
                 empty),
             Remove("remove-members", "Remove the members", [.. present.Except(empty)]),
+            new Phase("forget-identity", "Prepare the topology and the staging folder for a new, empty cluster")
+            {
+                Pending = Change.OnWorkstation(
+                    $"move the old CA, certificates and snapshots from {Context.StagingPath} to a folder next to it",
+                    $"remove clusterId ({Topology.ClusterId ?? "none"}), clusterUid and initialClusterToken from the topology"),
+                Apply = ForgetIdentityAsync,
+            }.When(ForgetsIdentity && state.IsRemembered),
         ])
         {
             LeftOut = state.LeftOut,
@@ -77,7 +95,15 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         ConcurrentQueue<Failure> leftOut = [];
         await Context.With(Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) }).ForEachHostAsync(
             request.Targets, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
-        var state = new UninstallState([.. request.Targets.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut]);
+        var state = new UninstallState([.. request.Targets.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut])
+        {
+            IsRemembered = Topology.ClusterId is not null || !TopologyStore.IsTokenPending(Topology)
+                || new StagingFolder(Context.StagingPath).HasCertificates,
+        };
+        if (ForgetsIdentity)
+        {
+            RequireUninstalled(state);
+        }
 
         // This changes nothing on hosts that have nothing to uninstall, and reports them as Unchanged.
         await RemoveAsync([.. state.Hosts.Where(host => !MemberRemover.IsPresent(Topology, host))], "", cancellationToken);
@@ -92,6 +118,43 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
             Effect = QuorumRule.Decide(new Disruption(EtcdQuorumAction.Stop, state.Running), view, TimeSpan.Zero),
             MustKeepQuorum = request.MustKeepQuorum(view),
         };
+    }
+
+    private Message NewClusterSteps()
+        => "To build a new, empty cluster on these hosts, run these commands. The guide's pipeline can replace the second one."
+            + CommandText.NewCluster(TopologyStore.WithPrintablePath(Topology, Context.StagingPath), Context.StagingPath);
+
+    // The operator may paste the command long after it was printed, so it must not end a cluster that has been restored or built since.
+    private void RequireUninstalled(UninstallState state)
+    {
+        if (state.LeftOut is [var failure, ..])
+        {
+            throw failure.Error;
+        }
+
+        string installed = string.Join(", ", state.Hosts.Where(MemberRemover.HasEtcd).Select(host => host.Member));
+        if (installed.Length > 0)
+        {
+            throw new EtcdClusterException(EtcdError.ParameterHasNoEffect, "ForgetIdentity", $"while etcd or its data is on {installed}")
+            {
+                Subject = Topology,
+                Advice = "Nothing was changed. If you no longer need the cluster, first run the command without -ForgetIdentity. "
+                    + "To see the state of the cluster, run:" + CommandText.Status(Topology, Context.StagingPath),
+            };
+        }
+    }
+
+    private Task ForgetIdentityAsync(CancellationToken cancellationToken)
+    {
+        string stamp = Context.Clock.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
+        string kept = $"{new StagingFolder(Context.StagingPath).Path}.{stamp}";
+        Topology = TopologyStore.ForgetIdentity(Topology, Context.StagingPath, kept);
+        if (Directory.Exists(kept))
+        {
+            Context.Events.Notice($"The old cluster's topology, certificates and private keys are now in {kept}.");
+        }
+
+        return Task.CompletedTask;
     }
 
     private EtcdPhaseChange[] ChangesOf(HostFacts host)

@@ -17,7 +17,7 @@ namespace EtcdHa.Commands;
 /// use -Force to update it. The cmdlet then edits the file in place and keeps the file's comments and line endings.</para>
 /// <para>If the file describes the same cluster, it keeps what commands have recorded and the topology lacks: the cluster's ID, UID and
 /// token, the CA key host, the control plane hosts and the backup schedule. If -Force replaces the identity, a warning shows the old
-/// one.</para>
+/// one. To build a new cluster on the same hosts, use Uninstall-EtcdCluster -ForgetIdentity.</para>
 /// <para>If the topology has no file yet, this file becomes its Path. Later commands that get the same variable record the cluster's
 /// identity and their changes in the file. A topology that already has a file keeps it, and the export is only a copy.</para>
 /// <para>The variable keeps a staging folder that it already uses. Commands that read the file use etcd-staging next to the file, so
@@ -90,6 +90,11 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
 
             WarnAboutIdentity(old, topology);
             WarnAboutSans(old, topology);
+            if (Force && Topology.ClusterId is null && topology.ClusterId is not null && staged is null)
+            {
+                NoteKeptIdentity(topology with { Path = file }, beside);
+            }
+
             if (kept is not null && (binds || !Directory.Exists(beside)))
             {
                 this.Warn($"The cluster's certificates are in {kept}, but commands that read {file} use {beside}. Move the folder there, "
@@ -115,6 +120,12 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
                 + "has no other topology file, import it with Import-EtcdCluster.");
         }
     }
+
+    // Without a staging folder, the operator may have meant to start again.
+    private void NoteKeptIdentity(EtcdTopology saved, string staging) => this.Show(
+        $"{saved.Path} keeps the identity of the cluster {saved.ClusterId}. If you have uninstalled that cluster and want a new, empty "
+            + "one, run:" + CommandText.NewCluster(saved, staging),
+        MyInvocation.MyCommand.Name);
 
     // Update-EtcdCertificate -AddSan records SANs that the exporting script does not know.
     private void WarnAboutSans(EtcdTopology? old, EtcdTopology saved)

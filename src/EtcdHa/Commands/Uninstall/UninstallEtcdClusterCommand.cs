@@ -13,6 +13,8 @@ namespace EtcdHa.Commands;
 /// members while keeping the quorum, use Clear-EtcdHost.</para>
 /// <para>The cmdlet also works on a cluster that is only partly installed. If the cluster is already uninstalled, the cmdlet reports the
 /// status Unchanged. The staging folder is kept; use Remove-EtcdStaging to remove it.</para>
+/// <para>The topology keeps the cluster's identity, so that you can restore the cluster, and no script bootstraps an empty one in its
+/// place. To build a new cluster on the same hosts, run the cmdlet again with -ForgetIdentity, and then install.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation
 /// fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
@@ -46,6 +48,14 @@ public sealed class UninstallEtcdClusterCommand : ProcedureCommand
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
+    /// <summary>
+    /// Prepares a new, empty cluster on the hosts of one that you have already uninstalled. The cmdlet removes clusterId, clusterUid and
+    /// initialClusterToken from the topology, and moves the old cluster's files from the staging folder to a folder with a time stamp. It
+    /// refuses if a host is unreachable, or still has etcd or its data.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter ForgetIdentity { get; set; }
+
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
@@ -68,5 +78,5 @@ public sealed class UninstallEtcdClusterCommand : ProcedureCommand
         => new UninstallRequest(members, EndsCluster: true);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new UninstallProcedure(context, new(members, EndsCluster: true));
+        => new UninstallProcedure(context, new(members, EndsCluster: true)) { ForgetsIdentity = ForgetIdentity };
 }

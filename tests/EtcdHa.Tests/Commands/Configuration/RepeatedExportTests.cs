@@ -23,6 +23,11 @@ public sealed class RepeatedExportTests : CommandTest
     }
 
     [Fact]
+    public void Force_says_that_the_identity_is_kept_and_how_to_build_a_new_cluster()
+        => Wording.Mentions(
+            One<string>($"({Describe} | Export-EtcdTopology ./etcd.yaml -Force 6>&1) -join ' '"), ClusterId, "-ForgetIdentity");
+
+    [Fact]
     public void Another_cluster_replaces_the_identity_only_with_Force_and_a_warning()
     {
         const string Export = "New-EtcdTopology x=10.0.0.6 -Name test | Export-EtcdTopology ./etcd.yaml";
