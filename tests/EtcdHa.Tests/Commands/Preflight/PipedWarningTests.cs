@@ -1,5 +1,4 @@
 using EtcdHa.Commands;
-using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
