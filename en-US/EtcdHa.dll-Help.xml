@@ -5430,7 +5430,7 @@
       <maml:para>The file is UTF-8 without a byte order mark, with LF line endings and a fixed key order. It contains only values that differ from the defaults, and no secrets. The same topology always produces the same file.</maml:para>
       <maml:para>Unless you use -NoSchema, the cmdlet also writes the JSON schema etcd-topology.schema.json to the same folder. Text editors can use the schema to validate the YAML file.</maml:para>
       <maml:para>If the YAML file already exists and describes the same topology, it is not changed. If the file describes a different topology, use -Force to update it. The cmdlet then edits the file in place and keeps the file's comments and line endings.</maml:para>
-      <maml:para>If the file describes the same cluster, it keeps what commands have recorded and the topology lacks: the cluster's ID, UID and token, the CA key host, the control plane hosts and the backup schedule. If -Force replaces the identity, a warning shows the old one.</maml:para>
+      <maml:para>If the file describes the same cluster, it keeps what commands have recorded and the topology lacks: the cluster's ID, UID and token, the CA key host, the control plane hosts and the backup schedule. If -Force replaces the identity, a warning shows the old one. To build a new cluster on the same hosts, use Uninstall-EtcdCluster -ForgetIdentity.</maml:para>
       <maml:para>If the topology has no file yet, this file becomes its Path. Later commands that get the same variable record the cluster's identity and their changes in the file. A topology that already has a file keeps it, and the export is only a copy.</maml:para>
       <maml:para>The variable keeps a staging folder that it already uses. Commands that read the file use etcd-staging next to the file, so a warning says if that is another folder.</maml:para>
     </maml:description>
@@ -11802,7 +11802,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>DisableBootstrap</maml:name>
           <maml:description>
-            <maml:para>Changes each member's initial-cluster-state flag from 'new' to 'existing', and restarts one member at a time. With 'new', members that lose their data start an empty cluster. A first installation with this cmdlet makes the change by itself. Use this switch for a cluster that was built by hand or with the guide's single steps.</maml:para>
+            <maml:para>Changes each member's initial-cluster-state flag from 'new' to 'existing', and restarts one member at a time. With 'new', members that lose their data start an empty cluster. A first installation makes the change by itself. Use this switch for a cluster that was built by hand or with EtcdHa 0.1.0, or whose topology has keepBootstrap.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11896,7 +11896,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The members to install or update. The other hosts are not changed. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+            <maml:para>The members to install or update. The other hosts are not changed, unless this completes a new cluster. Bootstrapping is then turned off on all members. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -12005,7 +12005,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>DisableBootstrap</maml:name>
         <maml:description>
-          <maml:para>Changes each member's initial-cluster-state flag from 'new' to 'existing', and restarts one member at a time. With 'new', members that lose their data start an empty cluster. A first installation with this cmdlet makes the change by itself. Use this switch for a cluster that was built by hand or with the guide's single steps.</maml:para>
+          <maml:para>Changes each member's initial-cluster-state flag from 'new' to 'existing', and restarts one member at a time. With 'new', members that lose their data start an empty cluster. A first installation makes the change by itself. Use this switch for a cluster that was built by hand or with EtcdHa 0.1.0, or whose topology has keepBootstrap.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -12101,7 +12101,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The members to install or update. The other hosts are not changed. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+          <maml:para>The members to install or update. The other hosts are not changed, unless this completes a new cluster. Bootstrapping is then turned off on all members. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -13065,7 +13065,8 @@
     <maml:description>
       <maml:para>The manifest is identical to the output of "kubeadm init phase etcd local". With -Generator Kubeadm, kubeadm on the host generates the manifest. The kubelet runs every file in its manifest folder, so the manifest is first written outside that folder and then moved into it. etcd's data directory is created with mode 0700. An existing manifest is not changed if it differs from the new manifest only in the order or the notation of the flags.</maml:para>
       <maml:para>The cmdlet first checks the member's files on each host, such as its certificates and keys. If these files are invalid, the cmdlet does not install the manifest on that host. Members that are not running start together, because a new cluster forms only when a majority is up.</maml:para>
-      <maml:para>If the manifests of running members change, these members restart one at a time, the leader last. Each member restarts only after the other members have been healthy for 5 seconds. If a member does not recover, its old manifest is restored and the remaining members are not changed. By default, the cmdlet prompts for confirmation only before it restarts or stops a running etcd.</maml:para>
+      <maml:para>When all members of a new cluster are installed, the cmdlet waits until they are healthy, records the cluster's UID, and turns bootstrapping off, which restarts one member at a time. If that fails, run the cmdlet again. While members are missing, the cmdlet does not wait. See about_EtcdHa_Concepts.</maml:para>
+      <maml:para>If the manifests of running members change, these members restart one at a time, the leader last. Each member restarts only after the other members have been healthy for 5 seconds. If a member does not recover, its old manifest is restored and the remaining members are not changed. By default, the cmdlet prompts for confirmation only before it restarts or stops a running etcd, and not for a new cluster that no client has written to.</maml:para>
       <maml:para>If a member has already run, the cmdlet refuses to change its data directory, name, peer URL or initial-cluster setting. After such a change, etcd would start as a new, empty member.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
@@ -13142,7 +13143,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait until it is safe to restart each member, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to become healthy, and until it is safe to restart each member. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -13335,7 +13336,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait until it is safe to restart each member, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the cluster to become healthy, and until it is safe to restart each member. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -18152,6 +18153,17 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeepBootstrap</maml:name>
+          <maml:description>
+            <maml:para>Keeps the kubeadm guide's initial-cluster-state=new in the manifests after the installation. Members that lose their data can then start an empty cluster by themselves.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>DataDir</maml:name>
           <maml:description>
             <maml:para>The etcd data directory on the hosts.</maml:para>
@@ -18662,6 +18674,17 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeepBootstrap</maml:name>
+          <maml:description>
+            <maml:para>Keeps the kubeadm guide's initial-cluster-state=new in the manifests after the installation. Members that lose their data can then start an empty cluster by themselves.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>DataDir</maml:name>
           <maml:description>
             <maml:para>The etcd data directory on the hosts.</maml:para>
@@ -19153,6 +19176,18 @@
         <maml:name>CisHardening</maml:name>
         <maml:description>
           <maml:para>Meets the etcd checks of the CIS Kubernetes Benchmark. The certificates get the mode 0600, and the data directory belongs to the system user etcd, which is created if necessary.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeepBootstrap</maml:name>
+        <maml:description>
+          <maml:para>Keeps the kubeadm guide's initial-cluster-state=new in the manifests after the installation. Members that lose their data can then start an empty cluster by themselves.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27852,7 +27887,7 @@
       <maml:para>Each host tests its connection to the client port and peer port of every other host. On a host without an etcd manifest, nothing may be listening on these ports yet. In that case, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds. The cmdlet also tests whether this computer can reach each client port, directly or through an SSH tunnel.</maml:para>
       <maml:para>If the members' URLs have DNS names, each host resolves them. A name must lead to its member from every other host.</maml:para>
       <maml:para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest folder. The cmdlet does not pull images, install software or change any configuration.</maml:para>
-      <maml:para>If any host fails, the later cmdlets of the pipeline skip its whole cluster, whatever the error preference. Warnings do not fail, and neither does a problem that the installation fixes.</maml:para>
+      <maml:para>If any host fails, the later cmdlets of the pipeline skip its whole cluster, whatever the error preference. Warnings do not fail, and neither does a problem that the installation fixes. The cmdlet that receives the results shows their warnings.</maml:para>
       <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
@@ -30344,6 +30379,7 @@
     <maml:description>
       <maml:para>The cluster stops, and clients can no longer reach it. The cmdlet does not delete the manifests, certificates, kubeadm configuration files or data directories. It adds a UTC time stamp to their names, so you can recover them. To uninstall only some members while keeping the quorum, use Clear-EtcdHost.</maml:para>
       <maml:para>The cmdlet also works on a cluster that is only partly installed. If the cluster is already uninstalled, the cmdlet reports the status Unchanged. The staging folder is kept; use Remove-EtcdStaging to remove it.</maml:para>
+      <maml:para>The topology keeps the cluster's identity, so that you can restore the cluster, and no script bootstraps an empty one in its place. To build a new cluster on the same hosts, run the cmdlet again with -ForgetIdentity, and then install.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
@@ -30377,6 +30413,17 @@
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
             <maml:para>Continues even if the remaining members lose their quorum.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ForgetIdentity</maml:name>
+          <maml:description>
+            <maml:para>Prepares a new, empty cluster on the hosts of one that you have already uninstalled. The cmdlet removes clusterId, clusterUid and initialClusterToken from the topology, and moves the old cluster's files from the staging folder to a folder with a time stamp. It refuses if a host is unreachable, or still has etcd or its data.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -30521,6 +30568,18 @@
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
           <maml:para>Continues even if the remaining members lose their quorum.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ForgetIdentity</maml:name>
+        <maml:description>
+          <maml:para>Prepares a new, empty cluster on the hosts of one that you have already uninstalled. The cmdlet removes clusterId, clusterUid and initialClusterToken from the topology, and moves the old cluster's files from the staging folder to a folder with a time stamp. It refuses if a host is unreachable, or still has etcd or its data.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>

@@ -189,9 +189,12 @@ internal static class DriftFindings
             [.. CompareHosts(facts, "the kubelet version", facts.OwnHosts, host => host.Kubelet?.Version, alignKubelets)];
 
         Proposal alignImages = Proposals.Manual(Effect.ChangesHost, "Pull the same image on all hosts, or pin its digest in the topology.");
-        foreach (IGrouping<string?, HostFacts> sameImage in facts.OwnHosts.GroupBy(host => host.Image))
+
+        // Each tool reports another kind of digest.
+        foreach (IGrouping<(string? Image, string? Tool), HostFacts> sameImage in
+            facts.OwnHosts.GroupBy(host => (host.Image, host.ImageDigest?.Tool)))
         {
-            string subject = $"the digest of {sameImage.Key}";
+            string subject = $"the digest of {sameImage.Key.Image}";
             findings.AddRange(CompareHosts(facts, subject, sameImage, host => host.ImageDigest?.Digest, alignImages));
         }
 

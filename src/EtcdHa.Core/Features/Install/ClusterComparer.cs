@@ -27,19 +27,21 @@ internal sealed class ClusterComparer(ClusterContext context)
             : new ClusterObserver(request.Topology, context.Etcd, hosts: null, context.Clock).ObserveAsync([], cancellationToken);
         IReadOnlyList<InstallFacts> allFacts = await context.ObserveHostsAsync(request, HostComponent.ObserveAsync, cancellationToken);
         string image = EtcdImage.For(request.Topology);
-        var digests = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        var digests = new ConcurrentDictionary<string, (string Digest, string Tool)>(StringComparer.Ordinal);
         await context.ForEachHostAsync(allFacts.Select(f => f.Member), async (member, token) =>
         {
             HostSession session = await context.Hosts.OpenAsync(member, token);
             KubeletFacts facts = allFacts.First(f => f.Member == member).Answer.Of(KubeletFacts.Query);
             if (await ImagePuller.DigestAsync(session, image, facts, token) is { } digest)
             {
-                digests[member.Name] = $"{digest.Tool}: {digest.Digest}";
+                digests[member.Name] = digest;
             }
         }, cancellationToken);
 
         // The same image tag can have different digests on different hosts. Treat the digest that most hosts have as the expected one.
-        string? most = digests.Values.Order(StringComparer.Ordinal).GroupBy(d => d).MaxBy(g => g.Count())?.Key;
+        // Each tool reports another kind of digest.
+        Dictionary<string, string> most = digests.Values.GroupBy(d => d.Tool, d => d.Digest).ToDictionary(
+            tool => tool.Key, tool => tool.Order(StringComparer.Ordinal).CountBy(d => d).MaxBy(count => count.Value).Key);
         ClusterView view = await observing;
 
         // A member that Stop-EtcdMember has stopped is reported as stopped, and not also as unhealthy.
@@ -62,9 +64,10 @@ internal sealed class ClusterComparer(ClusterContext context)
             }
 
             rows.AddRange(own);
-            if (digests.TryGetValue(facts.Member.Name, out string? digest) && digest != most)
+            if (digests.TryGetValue(facts.Member.Name, out (string Digest, string Tool) found) && found.Digest != most[found.Tool])
             {
-                rows.Add(differences.Row(EtcdDifferenceKind.Image, image, $"{most}, as on other hosts", digest));
+                string expected = $"{found.Tool}: {most[found.Tool]}, as on other hosts";
+                rows.Add(differences.Row(EtcdDifferenceKind.Image, image, expected, $"{found.Tool}: {found.Digest}"));
             }
 
             rows.AddRange(members.Where(m => m.Member.Name == facts.Member.Name)

@@ -12,6 +12,9 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
 {
     private BootstrapEnd? _end;
 
+    /// <inheritdoc cref="InstallProcedure.EndsBootstrap"/>
+    public bool EndsBootstrap { get; init; }
+
     /// <summary>Whether the cmdlet asks for confirmation even if the plan is routine.</summary>
     public bool ConfirmsRoutinePlan { get; init; }
 
@@ -24,7 +27,7 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
         bool choosesCaKeyHost = component.Kind == EtcdComponent.Files && CaKeyPlacement.MayChoose(request.Topology);
         ConcurrentQueue<Failure> leftOut = [];
         PlanningResult? planned = Context.Settings.IsDryRun ? null : await InspectAsync(choosesCaKeyHost, leftOut, cancellationToken);
-        _end = component is StaticPodComponent ? new(Context, request) { TopologyRecorded = topology => Topology = topology } : null;
+        _end = EndsBootstrap ? new(Context, request) { TopologyRecorded = topology => Topology = topology } : null;
         var installer = new Installer(Context, () => planned?.Request ?? request)
         {
             Planned = planned,

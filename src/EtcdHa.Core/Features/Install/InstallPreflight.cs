@@ -145,6 +145,10 @@ internal static class InstallPreflight
         rows = [.. rows.Where(
             r => r is not { Check: EtcdHostCheckKind.Kubelet, IsFixedByInstall: true } || !unstarted.Contains(r.Member.Name))];
 
+        // The plan has already warned about a kubelet of another version.
+        rows = [.. rows.Where(r => known is null
+            || r is not { Check: EtcdHostCheckKind.KubeletVersion, Severity: EtcdCheckSeverity.Warning, Value: not null })];
+
         // A command that keeps a host's manifest also keeps its certificates, and the installation checks that etcd can use them.
         rows = [.. rows.Where(r => r.Check is not (EtcdHostCheckKind.Certificates or EtcdHostCheckKind.Manifest)
             || r.Severity == EtcdCheckSeverity.Error || !request.Kept.ContainsKey(r.Member.Name))];

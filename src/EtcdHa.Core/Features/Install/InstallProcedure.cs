@@ -15,6 +15,9 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
     /// <summary>Whether the checks of Test-EtcdHost run before the confirmation.</summary>
     public bool ChecksHosts { get; init; }
 
+    /// <summary>Whether a first installation has a <see cref="BootstrapEnd"/>. That needs the facts of the cluster guard.</summary>
+    public bool EndsBootstrap { get; init; }
+
     protected override ProcedurePlan Plan(PlanningResult state)
     {
         EtcdPlan plan = state.Plan;
@@ -24,13 +27,13 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         {
             Planned = state,
             Check = new() { AcceptsFailedHosts = true, ReportsHealth = true, FoundHealthy = () => _isHealthy = true },
-            RecordsInstallation = end.IsFirstInstallation,
+            RecordsInstallation = EndsBootstrap && end.IsFirstInstallation,
             TopologyRecorded = topology => Topology = topology,
         };
         return new(PlanText.IsFirst(plan) ? $"Install {plan.Topology}" : $"Apply the topology to the existing cluster {plan.Topology}",
         [
             .. installer.Phases,
-            end.After(installer, isConfirmed: true),
+            end.After(installer, isConfirmed: true).When(EndsBootstrap),
             new Phase("first-backup", "Take the first scheduled backup")
             {
                 Pending = Change.OnCluster("run the backup service"),

@@ -91,6 +91,7 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
         return new InstallProcedure(context, new PlanRequest(context.Topology, members, context.StagingPath, settings))
         {
             ChecksHosts = !SkipPreflight,
+            EndsBootstrap = true,
         };
     }
 }

@@ -94,6 +94,7 @@ public sealed class InstallEtcdStaticPodCommand : GuideCommand
             new(context.Topology, members, context.StagingPath, new() { StaleData = StaleData }),
             new StaticPodComponent { Generator = Generator, SkipsFileCheck = SkipFileCheck, IsAlone = true })
         {
+            EndsBootstrap = true,
             ConfirmsRoutinePlan = ConfirmsRoutinePlan,
         };
 }

@@ -65,6 +65,10 @@ public sealed class DriftFindingTests
         .Select(f => $"{f.Id}: {f.Evidence}"));
 
     [Fact]
+    public void Digests_from_different_tools_are_not_compared()
+        => Assert.Empty(Problems(OnLast(Healthy, host => host with { ImageDigest = ("sha256:b", "ctr") })));
+
+    [Fact]
     public void An_invalid_file_and_pending_changes_recommend_an_installation()
     {
         ClusterFacts facts = OnLast(

@@ -17,6 +17,7 @@ public sealed class PipelineWarningTests(OwnClusters clusters)
         Assert.Equal(0, WarningsOf("Test-EtcdHost ./etcd.yaml | Format-Table"));
         Assert.Equal(1, WarningsOf("Test-EtcdHost ./etcd.yaml | New-EtcdKubeadmConfig"));
         Assert.Equal(1, WarningsOf("Test-EtcdHost ./etcd.yaml | New-EtcdKubeadmConfig | Install-EtcdKubeletService"));
+        Assert.Equal(1, WarningsOf("Install-EtcdCluster ./etcd.yaml -WhatIf"));
         Assert.Equal(1, WarningsOf("Test-EtcdHost ./etcd.yaml | Install-EtcdCluster"));
 
         int WarningsOf(string script) => folder.Succeed(script).Warnings.Count(text => text.Contains(Version, StringComparison.Ordinal));

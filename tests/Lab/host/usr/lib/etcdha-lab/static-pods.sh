@@ -158,9 +158,21 @@ is_backing_off() { # POD
         seconds=$((count == 0 ? 0 : count > 5 ? 300 : 10 << (count - 1)))
         duration=$((seconds / 60))m$((seconds % 60))s
         crashes[$id]=$count restart_at[$id]=$((ended[$id] + seconds * restart_after / 10))
-        [ "$now" -ge "${restart_at[$id]}" ] || log E pod_workers.go:1301 "\"Error syncing pod, skipping\" err=\"failed to \\\"StartContainer\\\" for \\\"${1#*_}\\\" with CrashLoopBackOff: \\\"back-off ${duration#0m} restarting failed container=${1#*_} pod=${1#*_}-${node}_${1%%_*}($id)\\\"\" pod=\"${1%%_*}/${1#*_}-$node\""
+        [ "$now" -ge "${restart_at[$id]}" ] ||
+            log_start_error "$1" CrashLoopBackOff "back-off ${duration#0m} restarting failed container=${1#*_} pod=${1#*_}-${node}_${1%%_*}($id)"
     fi
     [ "$now" -lt "${restart_at[$id]}" ]
+}
+
+# pkg/kubelet/pod_workers.go has logged with fields since 1.21.
+log_start_error() { # POD REASON MESSAGE
+    local name=${1#*_} namespace=${1%%_*} id=${uid[${wanted[$1]}]} error
+    error="failed to \"StartContainer\" for \"$name\" with $2: \"$3\""
+    if [ "$MINOR" -lt 21 ]; then
+        log E pod_workers.go:191 "Error syncing pod $id (\"$name-${node}_$namespace($id)\"), skipping: $error"
+    else
+        log E pod_workers.go:1301 "\"Error syncing pod, skipping\" err=\"${error//\"/\\\"}\" pod=\"$namespace/$name-$node\" podUID=\"$id\""
+    fi
 }
 
 count_restart() { # UID
@@ -191,7 +203,6 @@ start_pod() { # POD RESTARTS
     else
         start_containers "$1"
     fi
-    awk '$1 == "image:" { print $2 }' "$folder/play.yaml" | xargs -r -n 1 /usr/lib/etcdha-lab/images-of-runtime pull >/dev/null
     echo "$2" >"$folder/run"
     note_containers "$1" "$2"
     echo "${uid[$file]}" >"$folder/uid"
@@ -199,14 +210,16 @@ start_pod() { # POD RESTARTS
 }
 
 start_containers() { # POD
-    local folder=$STATE/pods/$1 file=${wanted[$1]} errors
+    local folder=$STATE/pods/$1 file=${wanted[$1]} errors reason=RunContainerError
     keep_logs "$1"
     # podman would restart a container at once and forever, so restarts are left to this script. podman passes a probe's URL to a shell, so
     # each & in the URL is escaped.
     sed -e '/^  restartPolicy:/d' -e 's/^spec:$/&\n  restartPolicy: Never/' -e '/^ *path: .*[?]/s/&/\\&/g' <<<"${good[$file]}" >"$folder/play.yaml"
     echo "${uid[$file]}" >"$folder/starting"
+    awk '$1 == "image:" { print $2 }' "$folder/play.yaml" | xargs -r -n 1 /usr/lib/etcdha-lab/images-of-runtime pull >/dev/null ||
+        reason=ErrImagePull
     errors=$(in_scope flock --close "$folder/starting" podman kube play --replace "$folder/play.yaml" 2>&1 >/dev/null) ||
-        log E pod_workers.go:1301 "\"Error syncing pod, skipping\" err=\"$(tail -n 1 <<<"$errors")\" pod=\"${1%%_*}/${1#*_}-$node\""
+        log_start_error "$1" "$reason" "$(tail -n 1 <<<"$errors")"
 }
 
 end_pod() { # POD
