@@ -100,10 +100,6 @@ internal sealed class Proposals(ClusterFacts facts)
         const string Description =
             "Update the topology and the staging folder from the hosts. This overwrites edits that were never applied.";
         Proposal refresh = new Proposal(Description, ImportCmdlet).As(EtcdActionKind.Refresh).With("Refresh", true);
-        if (!HasCa && facts.OwnHosts.Any(host => host.AppliedSettings.HasCaKey))
-        {
-            refresh = refresh.With("IncludeCaKey", true);
-        }
 
         // The refresh reads from the hosts of the running cluster. If no cluster is running, any host with its files will do.
         return refresh.When(facts.AreHostsSkipped || facts.Hosts.Any(CanRefreshFrom));

@@ -25,12 +25,12 @@ internal sealed class HealthCredentials(
         }
     }
 
-    // Import-EtcdCluster stages the members' certificates but not their keys, so the client key must be read from a host.
+    // Import-EtcdCluster stages the members' certificates but not their keys, and a fresh clone has no staging folder at all.
     private bool IsOnHosts(MemberWork work)
     {
         var folder = new StagingFolder(work.StagingPath);
         bool namesFiles = caPath is not null || certificatePath is not null || keyPath is not null;
-        return !namesFiles && folder.Files.Exists(folder.CaCertificatePath)
-            && (client == EtcdClientIdentity.Healthcheck || folder.KeysWereRemoved(work.Member));
+        bool hasNoStagedKeys = !folder.Files.Exists(folder.CaCertificatePath) || folder.KeysWereRemoved(work.Member);
+        return !namesFiles && (client == EtcdClientIdentity.Healthcheck || hasNoStagedKeys);
     }
 }

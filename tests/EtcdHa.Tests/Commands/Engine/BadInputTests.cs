@@ -198,7 +198,7 @@ public sealed class BadInputTests : CommandTest
     [Fact]
     public void The_health_check_names_the_missing_client_certificate_file() =>
         Expect(
-            $"{Topology} | Test-EtcdClusterHealth",
+            $"{WithoutSsh} | Test-EtcdClusterHealth",
             "ClientCertificateMissing",
             "TestEtcdClusterHealth",
             Folder["etcd-staging/pki/etcd/ca.crt"]);

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
@@ -96,6 +97,25 @@ public sealed class ClusterHealthTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(3, rows.Count);
         Assert.All(rows, row => Assert.True(row.Healthy, row.Error));
         Assert.Equal(Cluster.Built.Health.Select(r => r.MemberId).Order(), rows.Select(r => r.MemberId).Order());
+    }
+
+    [LabFact]
+    public void A_fresh_clone_is_checked_without_a_file_on_the_workstation_and_gets_no_advice_to_download_the_CA_key()
+    {
+        DirectoryInfo clone = Directory.CreateTempSubdirectory("etcdha-clone-");
+        using var cleanUp = new InjectedFault(() => clone.Delete(recursive: true));
+        string file = Path.Combine(clone.FullName, "etcd.yaml");
+        File.Copy(Path.Combine(Cluster.Staging, "topology.yaml"), file);
+
+        ScriptResult health = Run($"Test-EtcdClusterHealth '{file}' -Quiet").RequireNoErrors();
+
+        Assert.Equal([true], health.As<bool>());
+        Assert.Empty(health.Warnings);
+        Assert.Equal([file], Directory.GetFileSystemEntries(clone.FullName));
+        EtcdFinding stale = Assert.Single(
+            Run<EtcdClusterStatus>($"Get-EtcdCluster '{file}'")[0].Findings, finding => finding.Id == EtcdFindingId.LocalStateStale);
+        Run(Assert.Single(stale.Actions).Command + " -Confirm:$false").RequireNoErrors();
+        Assert.Empty(Directory.GetFiles(clone.FullName, "*.key", SearchOption.AllDirectories));
     }
 
     private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
