@@ -39,7 +39,7 @@ internal static class ClusterRecorder
             bool mayRecord = !LacksDisks(keys, locked.Zip(answers)) || history.BreakOf(quorum.ClusterId, keys) is not null;
             if (hasQuorum && isSameCluster && mayRecord)
             {
-                ClusterRecord record = await RecordAsync(context, history, quorum.ClusterId!, keys, cancellationToken);
+                ClusterRecord record = await RecordAsync(context, view, history, quorum.ClusterId!, keys, cancellationToken);
 
                 // A member that is down may still have the data from before a break.
                 await WriteAsync(context, record.Timeline.IsOpen ? locked.Where(keys.ContainsKey) : locked, [record], cancellationToken);
@@ -83,9 +83,9 @@ internal static class ClusterRecorder
     /// Records the timeline and the revision in the staging folder. Writes the UID key to etcd if it is missing, unless the cluster's
     /// history has a break: the missing key is evidence of that break.
     /// </summary>
-    /// <returns>The cluster's record. Its revision is 0 if etcd refused the key, for example because the database is full.</returns>
+    /// <returns>The cluster's record. Its revision is 0 if the key was not written, for example because the database is full.</returns>
     public static async Task<ClusterRecord> RecordAsync(
-        ClusterContext context, ClusterHistory history, string clusterId, IReadOnlyDictionary<EtcdMember, UidKey> keys,
+        ClusterContext context, ClusterView view, ClusterHistory history, string clusterId, IReadOnlyDictionary<EtcdMember, UidKey> keys,
         CancellationToken cancellationToken)
     {
         string uid = history.Cluster.Uid!;
@@ -96,7 +96,7 @@ internal static class ClusterRecorder
             {
                 record = new(broken.Timeline, uid, broken.Revision) { HasUidKey = keys.Values.All(history.HasOwnUid) };
             }
-            else if (keys.Count > 0)
+            else if (keys.Values.Any(history.HasOwnUid) || await MayWriteKeyAsync(context, view, keys, cancellationToken))
             {
                 UidKey key = keys.Values.Where(history.HasOwnUid).MaxBy(found => found.Revision)
                     ?? await context.Etcd.CallAsync(context.Topology, keys.Keys.First(), UidKey.Write(uid), cancellationToken);
@@ -180,6 +180,31 @@ internal static class ClusterRecorder
     public static bool LacksDisks(IReadOnlyDictionary<EtcdMember, UidKey> keys, IEnumerable<(EtcdMember Member, HostAnswer Answer)> hosts)
         => hosts.Where(host => keys.ContainsKey(host.Member)).ToArray() is [_, ..] serving
             && serving.All(host => MissingMount.Read(host.Answer) is not null);
+
+    // The key lets the majority win against a member with other data. So it must not reach a majority that has started empty, whether the
+    // members with the old data have returned or not. A restore has a new cluster ID, which no such member shares.
+    private static async Task<bool> MayWriteKeyAsync(
+        ClusterContext context, ClusterView view, IReadOnlyDictionary<EtcdMember, UidKey> keys, CancellationToken cancellationToken)
+    {
+        if (keys.Count == 0)
+        {
+            return false;
+        }
+
+        if (context.Guard?.Request is RestoreRequest)
+        {
+            return true;
+        }
+
+        IReadOnlyList<EtcdMember> withoutData = context.Guard?.MembersWithoutData ?? [];
+        IEnumerable<EtcdQuorumMember> down = view.Quorum.Members.Where(member => !member.IsLearner && !ClusterView.IsHealthy(member));
+        if (down.Any(member => !withoutData.Any(empty => empty.Name == member.Member?.Name)))
+        {
+            return false;
+        }
+
+        return DataComparison.Sides(await DataComparison.CompareAsync(context.Etcd, view, cancellationToken)).Length <= 1;
+    }
 
     private static Task RunAsync(
         ClusterContext context, IEnumerable<EtcdMember> members, string step, string script, CancellationToken cancellationToken)

@@ -14,13 +14,13 @@ internal static partial class EtcdLog
     private const string BehindLeader = "tocommit(";
     private const string LogDamage = "crc mismatch";
     private const string BehindSnapshot = "snapshot file doesn't exist";
+    private const string DifferentData = "found data inconsistency with peers";
     private const string Ready = "ready to serve client requests";
     private const string Removed = "has been permanently removed";
 
     // Fragments of the log messages with which etcd exits when its data is lost or unusable. A restart does not fix these failures.
     // Sources: log.go (commitTo) in raft, and cluster_util.go and corrupt.go in etcdserver.
-    private static readonly string[] DataLossMessages =
-        [BehindLeader, "has already been bootstrapped", "found data inconsistency with peers", Removed];
+    private static readonly string[] DataLossMessages = [BehindLeader, "has already been bootstrapped", DifferentData, Removed];
 
     // Fragments of the messages with which etcd panics on damaged data. A full disk, missing permissions and bugs also cause panics, so
     // a panic alone does not count. Sources: etcd's server/storage and wal, and bbolt's db.go, page.go and freelist.
@@ -137,6 +137,9 @@ internal static partial class EtcdLog
 
     /// <summary>Whether messages from <c>LastErrors</c> say that another member leads the cluster, and has a longer log.</summary>
     public static bool ReportsOtherLeader(string errors) => errors.Contains(BehindLeader, StringComparison.Ordinal);
+
+    /// <summary>Whether messages from <c>LastErrors</c> say that etcd's check at its start has found other data on a peer.</summary>
+    public static bool ReportsDifferentData(string errors) => errors.Contains(DifferentData, StringComparison.Ordinal);
 
     /// <summary>Whether messages from <c>LastErrors</c> say that the cluster has removed the member.</summary>
     public static bool ReportsRemoval(string errors) => errors.Contains(Removed, StringComparison.Ordinal);

@@ -29,6 +29,9 @@ public sealed record EtcdDataComparison : ICompactJson
     /// <summary>Why the data could not be compared; empty if it was compared.</summary>
     public string Reason { get; init; } = "";
 
+    /// <summary>Whether the member still lacked another member's revision or compaction after a linearizable read.</summary>
+    internal bool IsBehind { get; init; }
+
     /// <summary>The result as text.</summary>
     public string Finding => State switch
     {

@@ -107,7 +107,9 @@ public enum EtcdFindingId
     /// <summary>The member's host now belongs to another etcd cluster.</summary>
     HostInOtherCluster,
 
-    /// <summary>The members have different data at the same revision.</summary>
+    /// <summary>
+    /// The members have different data. A majority without the UID key may have started empty, so the status then asks which side to keep.
+    /// </summary>
     DataInconsistent,
 
     /// <summary>An etcd alarm is active, so the cluster rejects writes.</summary>

@@ -78,11 +78,17 @@ internal static class DataFindings
 
     public static IEnumerable<Finding> FindInconsistentData(ClusterFacts facts)
     {
+        if (facts.DisputedSides.Count > 0)
+        {
+            yield return SplitFindings.ReportDisputedSides(facts);
+            yield break;
+        }
+
         foreach (EtcdDataComparison row in facts.Comparison.Where(row => row.State == EtcdDataState.Inconsistent))
         {
             yield return new Finding(
                 DataInconsistent, Critical, row.Name, "the member's data differs from that of the majority",
-                RepairFromMajority(facts, row.Member!));
+                facts.Commands.Repair(row.Member!).Noting("Its own data is renamed, not deleted."));
         }
 
         EtcdMember[] disputed = [.. facts.Comparison.Where(row => row.State == EtcdDataState.NoMajority).Select(row => row.Member!)];
@@ -204,14 +210,6 @@ internal static class DataFindings
         return copiesBackups
             ? ". The timer goes on copying backups, so suspend the expiry of the off-site copies until you have decided"
             : "";
-    }
-
-    private static Proposal RepairFromMajority(ClusterFacts facts, EtcdMember member)
-    {
-        // A majority without the UID key may have started empty, and have written more than the member since.
-        Proposal repair = facts.Commands.Repair(member);
-        bool hasMajorityOurData = facts.UidKeys.Any(other => other.Key != member && facts.History.HasOwnUid(other.Value));
-        return hasMajorityOurData ? repair.Noting("Its own data is renamed, not deleted.") : Proposals.DiscardingDataOf(repair, member);
     }
 
     // Without a majority, any member may have the only good copy. Recommend nothing that discards data without a question.

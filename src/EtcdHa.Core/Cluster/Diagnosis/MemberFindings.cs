@@ -271,7 +271,8 @@ internal static class MemberFindings
             return Report(facts, member, MemberDataLost, "etcd has never run on this host");
         }
 
-        return Report(facts, member, MemberDataLost, reason, Replace(facts, member));
+        // The finding about the disputed data has the repair, as one of its answers.
+        return Report(facts, member, MemberDataLost, reason, Replace(facts, member).When(facts.DisputedSides.Count == 0));
     }
 
     private static bool IsBeingChanged(ClusterFacts facts, EtcdMember member)

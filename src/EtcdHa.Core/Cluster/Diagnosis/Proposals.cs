@@ -391,13 +391,13 @@ internal sealed class Proposals(ClusterFacts facts)
             ? $"Remove {member} from the cluster and add it again. It copies the data from the other members."
             : $"Replace {member} with a new host.";
         RepairMemberRequest request = new(member, repaired) { ChangesHost = address is not null };
-        return AllowEndOfRollback(OnMembers(description, "Repair-EtcdMember", request));
+        return AllowEndOfRollback(AllowDataLoss(OnMembers(description, "Repair-EtcdMember", request), member));
     }
 
     public Proposal Remove(EtcdMember member)
     {
         Proposal remove = OnMembers($"Remove {member} from the cluster.", "Remove-EtcdMember", new RemoveMemberRequest(member));
-        return AllowEndOfRollback(remove);
+        return AllowEndOfRollback(AllowDataLoss(remove, member));
     }
 
     /// <summary>Returns the command that removes a member that is not in the topology.</summary>
@@ -522,6 +522,11 @@ internal sealed class Proposals(ClusterFacts facts)
         bool isClusterUnknown = !HasCa && Topology.ClusterId is null;
         return facts.OwnerOf(host) == Ownership.Ours || facts.RoleOf(host) == HostRole.Member || isClusterUnknown;
     }
+
+    // The switch is never printed without its question.
+    private Proposal AllowDataLoss(Proposal change, EtcdMember leaving) => facts.HasDisputedData(leaving)
+        ? DiscardingDataOf(change.WithRequest(change.Request! with { MayLoseData = true }), leaving)
+        : change;
 
     // Removing or restoring the last member with the old version of an unfinished upgrade needs -FinishUpgrade.
     private Proposal AllowEndOfRollback(Proposal change)

@@ -38,6 +38,7 @@ internal static class RequestArguments
             ("CopyCommand", request?.ScheduleEdit.CopyCommand),
             ("EncryptionCertificatePath", request?.ScheduleEdit.EncryptionCertificate),
             ("FinishUpgrade", request?.MayFinishUpgrade),
+            ("AllowDataLoss", request?.MayLoseData),
             ("AllowQuorumLoss", request?.MayLoseQuorum),
         ];
         return options.Where(option => IsSet(option.Value)).Select(option => (option.Name, option.Value!));

@@ -67,6 +67,27 @@ internal static class SplitFindings
         };
     }
 
+    /// <summary>Reports <see cref="ClusterFacts.DisputedSides"/>.</summary>
+    public static Finding ReportDisputedSides(ClusterFacts facts)
+    {
+        Side[] sides = [.. facts.DisputedSides.OrderByDescending(WeightOf).Select(side => SideOf(facts, side))];
+        return new Finding(
+            EtcdFindingId.DataInconsistent, Critical, null,
+            $"the members have different data, and a majority can be wrong, because it may have started empty. {Describe(sides)}",
+            sides.SelectMany(kept => StepsToKeep(facts, kept, sides)))
+        {
+            BlocksLaterSteps = new("you must choose the data first"),
+            Runbook = Runbooks.For(EtcdFindingId.ClusterDataLost, facts.Topology),
+        };
+
+        // An operator in a hurry takes the first step. That one keeps the minority's data, unless most of its keys seem to be missing.
+        double WeightOf(IReadOnlyList<EtcdMember> side)
+        {
+            double keys = side.Max(member => SizeOf(facts, member)?.Keys) ?? double.PositiveInfinity;
+            return side.Count < facts.Majority ? 2 * keys : keys;
+        }
+    }
+
     private static string Describe(IEnumerable<Side> sides) => string.Join(". ", sides.Select(side => $"On {side.Names}: {side.Data}"));
 
     // A cmdlet can join two sides only if the topology has the hosts of both. Otherwise, the other side is stopped by hand.
@@ -119,7 +140,9 @@ internal static class SplitFindings
     // Repairing the other member leaves the kept side running. That needs its quorum, so the alternative is a restore from its data.
     private static Proposal Rejoin(ClusterFacts facts, EtcdMember[] others, IReadOnlyList<EtcdMember> kept)
     {
-        bool canRepair = others.Length == 1 && kept.Any(facts.IsHealthy);
+        // Members of one cluster with different Raft logs may never agree on a change of the member list.
+        bool isRaftStuck = facts.DisputedSides.Count > 0 && (facts.View.Leader is null || facts.Health.Any(row => row.HasCommitTimedOut));
+        bool canRepair = others.Length == 1 && kept.Any(facts.IsHealthy) && !isRaftStuck;
         Proposal rejoin = Proposals.DiscardingDataOf(facts.Commands.Repair(others[0]), others[0]).When(canRepair);
         foreach (EtcdMember survivor in kept.Where(facts.CanChange).OrderByDescending(facts.LatestRevisionOn))
         {
@@ -151,7 +174,7 @@ internal static class SplitFindings
 
     private static string DescribeData(ClusterFacts facts, IReadOnlyList<EtcdMember> members)
     {
-        ServedData? served = members.Select(member => facts.Served.GetValueOrDefault(member.Name)).MaxBy(data => data?.Revision);
+        ServedData? served = members.Select(member => SizeOf(facts, member)).MaxBy(data => data?.Revision);
         if (served is not null)
         {
             return served.ToString();
@@ -159,6 +182,16 @@ internal static class SplitFindings
 
         long? stored = members.Max(facts.LatestRevisionOn);
         return stored is null ? "an unknown revision" : $"revision {stored}";
+    }
+
+    private static ServedData? SizeOf(ClusterFacts facts, EtcdMember member)
+    {
+        if (facts.Served.TryGetValue(member.Name, out ServedData? served))
+        {
+            return served;
+        }
+
+        return facts.HostOf(member)?.VerifiedOwn(facts.Topology) is { Revision: { } revision, Keys: { } keys } ? new(revision, keys) : null;
     }
 
     private static Side SideOfLostHosts(IEnumerable<LostHost> hosts)

@@ -14,20 +14,49 @@ internal static class DataComparison
     public static async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(
         IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
-        EtcdDataComparison[] rows = [];
-        for (int i = 0; i < Tries; i++)
+        for (int attempt = 1; ; attempt++)
         {
             EtcdDataComparison[] newest = await QueryAsync(health, view, 0, cancellationToken);
-            rows = await QueryAsync(health, view, newest.Min(r => r.Revision) ?? 0, cancellationToken);
-            if (rows.Where(r => r.Hash is not null).DistinctBy(r => r.CompactRevision).Count() <= 1)
+            if (newest.Min(r => r.Revision) is not { } common)
             {
-                return await WithRevisionsAsync(health, view, Evaluate(rows), newest, cancellationToken);
+                return newest;
             }
-        }
 
-        return [.. rows.Select(r => r.Hash is null ? r
-            : r with { Reason = "in every attempt to compare the data, the members were compacted to different revisions" })];
+            EtcdDataComparison[] rows = await QueryAsync(health, view, common, cancellationToken);
+            bool isComparable = rows.Where(r => r.Hash is not null).DistinctBy(r => r.CompactRevision).Count() <= 1;
+            if (!isComparable && attempt < Tries)
+            {
+                continue;
+            }
+
+            string[] behind = await FindBehindAsync(health, view, newest, cancellationToken);
+            if (behind.Length > 0)
+            {
+                return WithBehind(Evaluate(rows), newest, behind);
+            }
+
+            if (isComparable)
+            {
+                return Evaluate(rows);
+            }
+
+            return [.. rows.Select(r => r.Hash is null ? r
+                : r with { Reason = "in every attempt to compare the data, the members were compacted to different revisions" })];
+        }
     }
+
+    /// <summary>Groups the compared members by their data. More than one group shows that the data differs.</summary>
+    public static EtcdMember[][] Sides(IReadOnlyList<EtcdDataComparison> rows)
+    {
+        EtcdDataComparison[] compared = [.. rows.Where(r => r.State != EtcdDataState.Unknown && r.Member is not null)];
+
+        // While clients write, only some members of a side may have been seen behind, so the hash is the better sign.
+        bool hashesDiffer = compared.DistinctBy(r => r.Hash).Count() > 1;
+        return [.. compared.GroupBy(r => (r.Hash, r.State, !hashesDiffer && r.IsBehind), r => r.Member!).Select(side => side.ToArray())];
+    }
+
+    public static string Describe(IEnumerable<IEnumerable<EtcdMember>> sides)
+        => "the data on " + string.Join(" differs from that on ", sides.Select(side => string.Join(", ", side)));
 
     /// <summary>Throws unless all members hold the same data.</summary>
     /// <param name="absent">The members that are not expected to answer.</param>
@@ -159,40 +188,52 @@ internal static class DataComparison
         Subject = view.Quorum.Topology,
     };
 
-    // Finds members that receive no new revisions, for example because they formed an empty cluster with the same cluster ID. The hashes
-    // can miss them, because they cover only the revisions that all members have. To rule out normal lag, a member counts only if it is
-    // still behind after a linearizable read.
-    private static async Task<EtcdDataComparison[]> WithRevisionsAsync(
-        IEtcdClusterClient health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
-        CancellationToken cancellationToken)
+    // Finds members that have not applied the same writes and compactions, for example because they formed an empty cluster with the same
+    // cluster ID. The hashes can miss them, because they cover only the revisions that all members have. To rule out normal lag, a member
+    // counts only if it is still behind after a linearizable read.
+    private static async Task<string[]> FindBehindAsync(
+        IEtcdClusterClient health, ClusterView view, EtcdDataComparison[] newest, CancellationToken cancellationToken)
     {
-        long? highest = newest.Max(r => r.Revision);
-        if (!newest.Any(r => r.Revision < highest))
+        long? revision = newest.Max(r => r.Revision);
+        long? compaction = newest.Max(r => r.CompactRevision);
+        if (!newest.Any(IsBehind))
         {
-            return rows;
+            return [];
         }
 
         IReadOnlyList<EtcdEndpointHealth> reads = await health.CheckAsync(view.Quorum.Topology, cancellationToken);
-        string[] behind =
-        [
-            .. (await QueryAsync(health, view, 0, cancellationToken))
-                .Where(r => r.Revision < highest && reads.Any(read => read.Member == r.Member && read.HasQuorum == true))
-                .Select(r => r.Name),
-        ];
+        EtcdDataComparison[] later = await QueryAsync(health, view, 0, cancellationToken);
 
-        if (behind.Length == 0)
+        // A compaction changes no current value, so it shows nothing if all members have reached the same revision.
+        if (later.All(r => r.Revision >= revision && r.Revision == later[0].Revision))
         {
-            return rows;
+            return [];
         }
 
-        // The outdated members must not win by majority, because the others may hold the only good copy.
+        return [.. later.Where(r => IsBehind(r) && HasCaughtUp(r)).Select(r => r.Name)];
+
+        bool HasCaughtUp(EtcdDataComparison row) => reads.Any(read => read.Member == row.Member && read.HasQuorum == true);
+
+        bool IsBehind(EtcdDataComparison row) => row.Revision < revision || row.CompactRevision < compaction;
+    }
+
+    // The outdated members must not win by majority, because the others may hold the only good copy. Neither does the only hash win if
+    // the others have compacted its revision away.
+    private static EtcdDataComparison[] WithBehind(EtcdDataComparison[] rows, EtcdDataComparison[] newest, string[] behind)
+    {
+        string[] answering = [.. newest.Where(r => r.Hash is not null).Select(r => r.Name)];
         bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
-        if (!isMinority)
-        {
-            return [.. rows.Select(r => r.Hash is null ? r : r with { State = EtcdDataState.NoMajority })];
-        }
+        return [.. rows.Select(r => r with { State = StateOf(r), IsBehind = behind.Contains(r.Name) })];
 
-        return [.. rows.Select(r => r.Hash is not null && behind.Contains(r.Name) ? r with { State = EtcdDataState.Inconsistent } : r)];
+        EtcdDataState StateOf(EtcdDataComparison row)
+        {
+            if (isMinority)
+            {
+                return behind.Contains(row.Name) ? EtcdDataState.Inconsistent : row.State;
+            }
+
+            return row.Hash is not null || answering.Contains(row.Name) ? EtcdDataState.NoMajority : row.State;
+        }
     }
 
     // The majority is counted from all members, including those that did not respond.

@@ -24,6 +24,9 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
     /// <summary>Whether the operator specified -AllowQuorumLoss.</summary>
     public bool MayLoseQuorum { get; init; }
 
+    /// <summary>-AllowDataLoss: allows repairing or removing a member whose data may be the correct one.</summary>
+    public bool MayLoseData { get; init; }
+
     /// <summary>Whether a restore may replace a cluster that has a quorum or could regain it. The topology must list all members.</summary>
     public bool RollsBack { get; init; }
 

@@ -27,7 +27,26 @@ internal sealed partial record ClusterFacts
     ];
 
     /// <summary>Whether the members have different data, and no majority is known to be correct.</summary>
-    public bool IsDataDisputed => Comparison.Any(row => row.State == EtcdDataState.NoMajority);
+    public bool IsDataDisputed => Comparison.Any(row => row.State == EtcdDataState.NoMajority) || DisputedSides.Count > 0;
+
+    /// <summary>
+    /// The groups of members with different data, if no majority has the UID key; otherwise empty. Such a majority may have started empty,
+    /// and may have written more than the others since, so only the operator can choose.
+    /// </summary>
+    public IReadOnlyList<IReadOnlyList<EtcdMember>> DisputedSides
+    {
+        get
+        {
+            if (!HasQuorum || IsSplit || UidKeys.Values.Count(History.HasOwnUid) >= Majority)
+            {
+                return [];
+            }
+
+            IEnumerable<HostFacts> rejected = Members.Where(host => !IsHealthy(host.Member) && EtcdLog.ReportsDifferentData(host.Log));
+            EtcdMember[][] sides = [.. rejected.Select(host => new[] { host.Member }), .. DataComparison.Sides(Comparison)];
+            return sides.Length > 1 ? sides : [];
+        }
+    }
 
     /// <summary>Whether the operator may have to choose between copies.</summary>
     public bool IsDataInQuestion
@@ -183,6 +202,9 @@ internal sealed partial record ClusterFacts
         => UidKeys.GetValueOrDefault(member)?.Revision
             ?? Comparison.FirstOrDefault(row => row.Member == member)?.Revision
             ?? HostOf(member)?.Position?.Revision;
+
+    /// <summary>Checks whether a member's data is known to differ from other members' data, and may be the correct one.</summary>
+    public bool HasDisputedData(EtcdMember member) => DisputedSides.Any(side => side.Contains(member)) || KeepsLostData(member);
 
     /// <summary>Returns those of some members whose data is not known to exist outside them.</summary>
     public IEnumerable<EtcdMember> WithOnlyCopy(IReadOnlyList<EtcdMember> members)

@@ -122,6 +122,9 @@ internal sealed record VerifiedDatabase(string? Damage)
     /// <summary>The highest revision on any page; null if the pages were not scanned.</summary>
     public long? Revision { get; init; }
 
+    /// <summary>Null if the database is damaged.</summary>
+    public long? Keys { get; init; }
+
     /// <summary>Whether etcd has never written to the database. A member without data leaves such a file when it fails to join.</summary>
     public bool IsBlank { get; init; }
 

@@ -9,7 +9,7 @@ internal sealed record KeepDataRequest(
     IReadOnlyList<EtcdMember> Targets, IReadOnlyList<EtcdBackup> Backups, IReadOnlyList<SavedSnapshot> Snapshots)
     : ChangeRequest(ClusterOperation.Operate, Targets)
 {
-    public override FactParts Needs => FactParts.Quorum | FactParts.UidKeys;
+    public override FactParts Needs => FactParts.Quorum | FactParts.Comparison | FactParts.UidKeys;
 
     public TimelineBreak? BreakIn(ClusterFacts facts) => (facts with { Backups = Backups, Snapshots = Snapshots }).Break;
 
@@ -24,6 +24,15 @@ internal sealed record KeepDataRequest(
         if (facts.Members.FirstOrDefault(host => !facts.IsHealthy(host.Member)) is { } down)
         {
             return new EtcdClusterException(EtcdError.DataLossMemberDown, down.Member) { Subject = down.Member };
+        }
+
+        // With the UID key, the majority would win against the other side without a further question.
+        if (facts.DisputedSides.Count > 0)
+        {
+            return new EtcdClusterException(EtcdError.DataInconsistent, topology, DataComparison.Describe(facts.DisputedSides))
+            {
+                Subject = topology,
+            };
         }
 
         // The command does not inspect the control plane hosts, so it accepts all data that they could show to be emptied.

@@ -11,6 +11,9 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal abstract record MembershipRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
     : ChangeRequest(Operation, Targets)
 {
+    /// <summary>What <see cref="DataLossRefusal"/> needs.</summary>
+    protected const FactParts DataParts = FactParts.Quorum | FactParts.Comparison | FactParts.UidKeys | FactParts.Faults;
+
     public override FactParts Needs => FactParts.Quorum;
 
     /// <exception cref="EtcdTopologyException"><c>SingleMemberRequired</c>.</exception>
@@ -45,6 +48,9 @@ internal abstract record MembershipRequest(ClusterOperation Operation, IReadOnly
 
     protected static EtcdClusterException Mismatch(ClusterFacts facts, string difference)
         => new(EtcdError.MemberListMismatch, facts.Topology, difference, facts.Refresh) { Subject = facts.Quorum };
+
+    protected EtcdClusterException? DataLossRefusal(ClusterFacts facts, EtcdMember leaving)
+        => !MayLoseData && facts.HasDisputedData(leaving) ? new(EtcdError.MemberDataDisputed, leaving.Name) { Subject = leaving } : null;
 
     // etcd adds a member only while every voter is connected (server/etcdserver: mayAddMember).
     /// <summary>A learner that is already healthy only needs its promotion.</summary>
@@ -96,13 +102,15 @@ internal sealed record AddMemberRequest(IReadOnlyList<EtcdMember> Targets, EtcdM
 
 internal sealed record RemoveMemberRequest(EtcdMember Member) : MembershipRequest(ClusterOperation.RemoveMember, [Member])
 {
+    public override FactParts Needs => DataParts;
+
     private Disruption Removal => new(EtcdQuorumAction.Remove, Member);
 
     public override IEnumerable<Disruption> Disruptions(ClusterFacts facts) => [Removal];
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
-        if (ListRefusal(facts, Member, Member) is { } refusal)
+        if ((ListRefusal(facts, Member, Member) ?? DataLossRefusal(facts, Member)) is { } refusal)
         {
             return refusal;
         }
@@ -178,7 +186,7 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
 
     public override ChangeScope Scope => ChangesHost ? ChangeScope.Installation : ChangeScope.Pod;
 
-    public override FactParts Needs => FactParts.Quorum | FactParts.Comparison;
+    public override FactParts Needs => DataParts;
 
     public MemberChangeRecord Record => new(MemberAction.Repair, Member.Name, ChangesHost ? Repaired.Address : null);
 
@@ -199,9 +207,8 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
             return "the member's database or write-ahead log was deleted";
         }
 
-        return facts.Comparison.Any(row => row.Member?.Name == Member.Name && row.State == EtcdDataState.Inconsistent)
-            ? "the member's data differs from the data of the other members"
-            : null;
+        bool isInconsistent = facts.Comparison.Any(row => row.Member?.Name == Member.Name && row.State == EtcdDataState.Inconsistent);
+        return isInconsistent || IsOnlyDissenter(facts) ? "the member's data differs from the data of the other members" : null;
     }
 
     /// <summary>Checks whether an interrupted repair has already started the new member.</summary>
@@ -212,7 +219,7 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
-        if (ListRefusal(facts, Member, Repaired) is { } refusal)
+        if ((ListRefusal(facts, Member, Repaired) ?? DataLossRefusal(facts, Member)) is { } refusal)
         {
             return refusal;
         }
@@ -240,7 +247,7 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
         return facts.HostRefusal(facts.Topology.Members.Where(m => !ChangesHost || m != Member), NextStartRule.ForceNewCluster)
             ?? (ChangesHost ? null : facts.HostRefusal([Member], NextStartRule.WithNewManifest) ?? CaRefusal(facts))
             ?? NodeRefusal(facts, [Member])
-            ?? DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: true)
+            ?? (IsOnlyDissenter(facts) ? null : DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: true))
             ?? (old is null ? null : facts.HostRefusal([Member], NextStartRule.ForRemoval) ?? QuorumRefusal(facts, Removal));
     }
 
@@ -248,6 +255,13 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
         ?? (ChangesHost ? null : MissingTargets(facts) ?? WrongName(facts))
         ?? WhyNotJoin(facts, Member, Repaired)
         ?? (MemberListRule.Find(facts.Quorum, Member) is null ? null : Unsafe(facts, Removal));
+
+    // The member then gets the majority's data, whichever member sends it.
+    private bool IsOnlyDissenter(ClusterFacts facts)
+    {
+        IReadOnlyList<IReadOnlyList<EtcdMember>> sides = facts.DisputedSides;
+        return sides.Count == 2 && sides.Any(side => side.SequenceEqual([Member])) && sides.Any(side => side.Count >= facts.Majority);
+    }
 
     // The preflight would refuse.
     private string? WrongName(ClusterFacts facts)

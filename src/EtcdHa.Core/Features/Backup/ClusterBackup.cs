@@ -103,7 +103,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
 
         if (cluster is { IsForeign: false, Id: { } id } && (!(hasOtherKey || cluster.LacksDisks) || cluster.Break is not null))
         {
-            await ClusterRecorder.RecordAsync(context, cluster.History, id, cluster.Keys, cancellationToken);
+            await ClusterRecorder.RecordAsync(context, view, cluster.History, id, cluster.Keys, cancellationToken);
         }
 
         string path = Path.Combine(folder, BackupWriter.SnapshotName);

@@ -47,13 +47,14 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
         {
             ContainsOlderCluster = database.ContainsOlderCluster,
             Revision = database.Revision,
+            Keys = damage is null ? read.Keys : null,
             Members = database.Members,
         };
     }
 
     private async Task<HostFacts> VerifyAsync(HostFacts host, CancellationToken cancellationToken)
     {
-        bool isNeeded = !facts.HasQuorum || facts.NeedsRollback;
+        bool isNeeded = !facts.HasQuorum || facts.NeedsRollback || facts.DisputedSides.Count > 0;
 
         // A known cause does not spare the scan, because its fix starts etcd, which would overwrite an older cluster.
         bool isDown = host.IsDamaged || !host.Etcd.IsRunning;

@@ -20,7 +20,7 @@ internal static class ErrorAdvice
         or MemberListUnavailable or MemberListMismatch or MemberNotStartable or MemberNotInstalled or ClusterHasQuorum or QuorumRecoverable
         or SurvivorDataMissing or CaRotationClusterUnhealthy or LeaderTransferFailed or SnapshotFailed or DatabaseSizeUnknown
         or UpgradeRefused or DataComparisonFailed or RestoreMemberListMismatch or ForceNewClusterSet or MemberListChanged
-        or PeerCertificateExpired or DataDirectoryNotMounted or DataDirectoryUnreadable
+        or PeerCertificateExpired or DataDirectoryNotMounted or DataDirectoryUnreadable or MemberDataDisputed
         || ErrorProposals.FindCommand(error) is not null || AccessFindings.IsAuthError(error.Message);
 
     public static void Add(EtcdHaException error, EtcdClusterStatus status)

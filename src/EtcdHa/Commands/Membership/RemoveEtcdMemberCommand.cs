@@ -64,6 +64,13 @@ public sealed class RemoveEtcdMemberCommand : ProcedureCommand
     public SwitchParameter FinishUpgrade { get; set; }
 
     /// <summary>
+    /// Removes the member even if its data differs and may be the correct data, because the majority may have started empty. You lose the
+    /// data that only this member has. Get-EtcdCluster shows both sides.
+    /// </summary>
+    [Parameter(ParameterSetName = nameof(Member))]
+    public SwitchParameter AllowDataLoss { get; set; }
+
+    /// <summary>
     /// How long to wait for the cluster to reach a state in which the member can be removed safely. After the removal, the cmdlet waits up
     /// to the same time for the cluster to become healthy. Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
@@ -75,7 +82,7 @@ public sealed class RemoveEtcdMemberCommand : ProcedureCommand
     private protected override string Activity => "Removing a member";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => MemberId is null
-        ? new RemoveMemberRequest(MembershipRequest.OneOf(members)) { MayFinishUpgrade = FinishUpgrade }
+        ? new RemoveMemberRequest(MembershipRequest.OneOf(members)) { MayFinishUpgrade = FinishUpgrade, MayLoseData = AllowDataLoss }
         : new RemoveUnknownMemberRequest(members, MemberId) { MayFinishUpgrade = FinishUpgrade };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => MemberId is null

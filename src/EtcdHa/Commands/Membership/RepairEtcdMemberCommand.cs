@@ -16,6 +16,8 @@ namespace EtcdHa.Commands;
 /// a member is down but still has its data, start the member instead of repairing it.</para>
 /// <para>The cmdlet refuses to repair a healthy member, unless that member's data files were deleted, or its data differs from the data of
 /// the majority (see Get-EtcdMember). After repairing a member with differing data, the cmdlet clears etcd's Corrupt alarm.</para>
+/// <para>A majority without the cluster's UID key may have started empty. The cmdlet then refuses to discard a member's differing data,
+/// unless you specify -AllowDataLoss.</para>
 /// <para>Before the repair, the cmdlet runs the checks of Test-EtcdHost and saves a verified etcd snapshot in the staging folder. The
 /// snapshot contains every secret of the cluster. If the snapshot cannot be saved, the cmdlet stops without changing anything. To repair
 /// without a snapshot, specify -SkipSnapshot. To resume an interrupted repair, run the same command on any workstation that has the staging
@@ -78,6 +80,13 @@ public sealed class RepairEtcdMemberCommand : ProcedureCommand
     public SwitchParameter FinishUpgrade { get; set; }
 
     /// <summary>
+    /// Repairs the member even if its data differs and may be the correct data, because the majority may have started empty. You lose the
+    /// data that only this member has. Get-EtcdCluster shows both sides.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AllowDataLoss { get; set; }
+
+    /// <summary>
     /// Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside
     /// renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For
     /// details, see Install-EtcdCluster.
@@ -114,6 +123,6 @@ public sealed class RepairEtcdMemberCommand : ProcedureCommand
     private RepairMemberRequest RequestFor(EtcdMember member)
     {
         EtcdMember repaired = Address is null ? member : member.OnHost(Address);
-        return new(member, repaired with { Ssh = SshTarget ?? repaired.Ssh }) { MayFinishUpgrade = FinishUpgrade };
+        return new(member, repaired with { Ssh = SshTarget ?? repaired.Ssh }) { MayFinishUpgrade = FinishUpgrade, MayLoseData = AllowDataLoss };
     }
 }

@@ -136,6 +136,8 @@ internal static class Casebook
         ["data: every node was restored by hand, and the staging folder has no CA"]
             = () => RestoredByHand() with { Staged = Healthy.Staged with { Ca = null, HasCaKey = false } },
         ["data: one member differs"] = () => Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Inconsistent),
+        ["data: the majority has started empty, and has no UID key"] = () => WithEmptiedMajority(),
+        ["data: three of five have started empty, and have no UID key"] = () => WithEmptiedMajority(5, isMajorityAhead: false),
         ["data: no majority"] = () => Compared(EtcdDataState.NoMajority, EtcdDataState.NoMajority, EtcdDataState.NoMajority),
         ["data: no member commits anything"] = () => WithHealth(Healthy, row => row with
         {

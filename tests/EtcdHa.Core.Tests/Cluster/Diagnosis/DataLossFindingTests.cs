@@ -102,20 +102,9 @@ public sealed class DataLossFindingTests
 
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
 
-        Assert.EndsWith("-FromMember infra0 -ClusterName prod -Rollback", steps[1].Command, StringComparison.Ordinal);
+        Assert.EndsWith("-FromMember infra0 -ClusterName prod -Rollback", steps[0].Command, StringComparison.Ordinal);
         Assert.Equal(EtcdActionCondition.DataIsUnwanted, steps.Single(step => step.Cmdlet == "Repair-EtcdMember").Condition);
-    }
-
-    [Fact]
-    public void If_the_majority_lacks_the_UID_key_the_repair_of_the_differing_member_is_conditional()
-    {
-        ClusterFacts facts = Emptied(ModelFacts.Of(new([Up, Up, Up]), host => host with { Records = [] }), 300) with
-        {
-            Snapshots = [],
-            Comparison = [Healthy.Comparison[0] with { State = EtcdDataState.Inconsistent }, .. Healthy.Comparison.Skip(1)],
-        };
-
-        Assert.Equal(EtcdActionCondition.DataIsUnwanted, Assert.Single(ClusterStatus.Of(facts).NextSteps).Condition);
+        Assert.DoesNotContain(steps, step => step.Cmdlet == KeepCmdlet);
     }
 
     [Fact]

@@ -17,6 +17,32 @@ internal static class FactEdits
             (row, state) => row with { State = state, Reason = state == EtcdDataState.Unknown ? "etcdserver: permission denied" : "" })],
     };
 
+    /// <summary>Returns a cluster without records, in which a bare majority has started empty, and the first members have not.</summary>
+    public static ClusterFacts WithEmptiedMajority(int size = 3, bool isMajorityAhead = true)
+    {
+        ClusterFacts facts = ModelFacts.Of(new([.. Enumerable.Repeat(ModelHost.Healthy, size)]), host => host with { Records = [] });
+        EtcdMember[] old = [.. facts.Topology.Members.Take(size / 2)];
+        return facts with
+        {
+            Snapshots = [],
+            Comparison = [.. facts.Comparison.Select(row => row with { State = StateOf(row), Hash = old.Contains(row.Member) ? 1u : 2u })],
+            UidKeys = facts.Topology.Members.ToDictionary(member => member, member => new UidKey(null, DataOf(member).Revision)),
+            Served = facts.Topology.Members.ToDictionary(member => member.Name, DataOf),
+        };
+
+        ServedData DataOf(EtcdMember member) => old.Contains(member) ? new(500, 399) : new(isMajorityAhead ? 600 : 120, 113);
+
+        EtcdDataState StateOf(EtcdDataComparison row)
+        {
+            if (!isMajorityAhead)
+            {
+                return EtcdDataState.NoMajority;
+            }
+
+            return old.Contains(row.Member) ? EtcdDataState.Inconsistent : EtcdDataState.Consistent;
+        }
+    }
+
     public static ClusterFacts WithHealth(ClusterFacts facts, Func<EtcdEndpointHealth, EtcdEndpointHealth> change)
     {
         EtcdQuorumMember[] members = [.. facts.Quorum.Members.Select(m => m with { Health = change(m.Health!) })];

@@ -425,10 +425,11 @@ public sealed partial class SafetyRulesTests
             (new UninstallRequest(all, EndsCluster: true), UninstallCluster, FactParts.Quorum),
             (new AddMemberRequest(all, Fourth), AddMember, WithData),
             (new RemoveUnknownMemberRequest(all, "4"), RemoveMember, FactParts.Quorum),
-            (new RepairMemberRequest(all[0], all[0]), RepairMember, WithData),
+            (new RemoveMemberRequest(all[0]), RemoveMember, WithData | FactParts.UidKeys | FactParts.Faults),
+            (new RepairMemberRequest(all[0], all[0]), RepairMember, WithData | FactParts.UidKeys | FactParts.Faults),
             (new ChangeMemberRequest(all[0], Fourth), ChangeMember, FactParts.Quorum),
             (new RestoreRequest(all), Restore, FactParts.None),
-            (new KeepDataRequest(all, [], []), Operate, FactParts.Quorum | FactParts.UidKeys),
+            (new KeepDataRequest(all, [], []), Operate, WithData | FactParts.UidKeys),
         ];
 
         Assert.All(table, row => Assert.Equal((row.Operation, row.Needs), (row.Request.Operation, row.Request.Needs)));

@@ -1,0 +1,189 @@
+using System.Globalization;
+using EtcdHa.Lab.Tests.Lab;
+using static EtcdHa.Lab.Tests.Lab.MemberData;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>Most members lose their data and start an empty cluster with the same ID. Then the others return with the old data.</summary>
+[Collection<OwnCluster>]
+public sealed class EmptiedMajorityTests(OwnClusters clusters)
+{
+    private const int OldKeys = 30;
+
+    private IReadOnlyList<LabHost> _hosts = LabEnvironment.Hosts();
+
+    public enum Fault
+    {
+        MajorityIsAhead,
+        MajorityIsBehind,
+        OldMemberLeads,
+        OldMemberWasCompacted,
+    }
+
+    private LabHost[] Old => [.. _hosts.Take(_hosts.Count / 2)];
+
+    private LabHost[] Emptied => [.. _hosts.Except(Old)];
+
+    [LabTheory]
+    [InlineData(3, Fault.MajorityIsAhead, "old")]
+    [InlineData(3, Fault.MajorityIsBehind, "new")]
+    [InlineData(3, Fault.OldMemberLeads, "new")]
+    [InlineData(3, Fault.OldMemberWasCompacted, "old")]
+    [InlineData(5, Fault.OldMemberLeads, "new")]
+    [InlineData(5, Fault.MajorityIsBehind, "old")]
+    public void On_a_cluster_that_was_built_by_hand_each_answer_has_a_command_that_keeps_its_data(int size, Fault fault, string wanted)
+    {
+        string root = BuildByHand(size, checksAtStart: false);
+        EmptyMajority(fault);
+        ReturnOldMembers(fault);
+        using var folder = OperatorFolder.Import(root + "/operator");
+
+        folder.Run("T | Backup-EtcdCluster ./backups");
+
+        Assert.Equal("", UidKey());
+        RequireQuestion(folder);
+        Answer(folder, wanted);
+    }
+
+    [LabFact]
+    public void On_an_installed_cluster_that_can_bootstrap_the_old_data_can_be_kept()
+    {
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        Restart(checksAtStart: false, "");
+        EmptyMajority(Fault.MajorityIsAhead);
+        ReturnOldMembers(Fault.MajorityIsAhead);
+
+        RequireQuestion(folder);
+        Answer(folder, "old");
+    }
+
+    [LabTheory]
+    [InlineData("old")]
+    [InlineData("new")]
+    public void An_old_member_that_refuses_to_start_on_different_data_is_not_repaired_by_default(string wanted)
+    {
+        string root = BuildByHand(3, checksAtStart: true);
+        EmptyMajority(Fault.MajorityIsAhead);
+        using var folder = OperatorFolder.Import(root + "/operator");
+        folder.Succeed("T | Backup-EtcdCluster ./backups");
+        Old[0].Root($"""
+            mv /var/tmp/etcd.yaml {Manifest}
+            for try in $(seq 100); do grep -Rqs 'data inconsistency' /var/log/pods && exit; sleep 0.2; done
+            exit 1
+            """);
+
+        Assert.Matches($@"infra0:\s+{OldKeys}\s+keys", Show(folder));
+        Assert.Equal("", UidKey());
+        Assert.Equal("MemberDataDisputed", folder.ErrorOf("T | Repair-EtcdMember -Member infra0"));
+        Answer(folder, wanted);
+    }
+
+    // The members start again without data and without the hosts' records, so nothing is left of EtcdHa's installation.
+    private string BuildByHand(int size, bool checksAtStart)
+    {
+        _hosts = LabEnvironment.Hosts(size);
+        string root = clusters.Reset();
+        OperatorFolder.Build(root + "/builder", string.Join(", ", _hosts.Select(host => $"{host.Name}={host.Address}"))).Dispose();
+        Restart(checksAtStart, "rm -rf /var/lib/etcd/member /var/lib/etcdha");
+        return root;
+    }
+
+    private void Restart(bool checksAtStart, string script)
+    {
+        // etcd 3.5 knows its peers at the start only if it has saved a Raft snapshot.
+        string edit = checksAtStart ? "s/snapshot-count=.*/snapshot-count=10/;" : "/corrupt-check/d;";
+        WhileStopped(_hosts, $"sed -i '{edit} s/state=existing/state=new/' /var/tmp/etcd.yaml; {script}");
+        Parallel.ForEach(_hosts, AwaitQuorum);
+    }
+
+    private void EmptyMajority(Fault fault)
+    {
+        Put(Old[0], "old", OldKeys);
+        if (fault == Fault.OldMemberWasCompacted)
+        {
+            Old[0].Ctl($"ctl compact {OldKeys}");
+        }
+
+        Parallel.ForEach(Old, AwaitQuorum);
+        (int term, int index) = RaftPosition(Old[0]);
+        Parallel.ForEach(Old, host => host.Root($"mv {Manifest} /var/tmp; while pgrep -x etcd; do sleep 0.1; done"));
+        StartEmpty(Emptied);
+
+        // The old members follow the new leader only if its Raft log is longer, and has their last term at their last index.
+        while (RaftPosition(Emptied[0]).Term < term)
+        {
+            MoveLeader(Emptied.First(host => !IsLeader(host)));
+        }
+
+        Put(Emptied[0], "new", fault == Fault.MajorityIsBehind ? 5 : OldKeys + 10);
+        Emptied[0].Ctl($"for lease in $(seq {index + 10 - RaftPosition(Emptied[0]).Index}); do ctl lease grant 600; done");
+    }
+
+    private void ReturnOldMembers(Fault fault)
+    {
+        Parallel.ForEach(Old, host => host.Root($"mv /var/tmp/etcd.yaml {Manifest}"));
+        Parallel.ForEach(Old, AwaitQuorum);
+        if (fault == Fault.OldMemberLeads)
+        {
+            MoveLeader(Old[0]);
+        }
+    }
+
+    private void RequireQuestion(OperatorFolder folder)
+    {
+        string view = Show(folder);
+
+        Assert.All(_hosts, host => Assert.Matches($@"\b{Count(host, "")}\s+keys", view));
+        Assert.Equal([false], folder.Run("T | Test-EtcdClusterHealth -Quiet").As<bool>());
+        Assert.Equal("MemberDataDisputed", folder.ErrorOf("T | Repair-EtcdMember -Member infra0"));
+        Assert.Equal("MemberDataDisputed", folder.ErrorOf("T | Remove-EtcdMember -Member infra0"));
+    }
+
+    private void Answer(OperatorFolder folder, string wanted)
+    {
+        bool keepsOld = wanted == "old";
+        int newKeys = Count(Emptied[0], "new");
+        EtcdAction[] steps = [.. Status(folder).NextSteps.Where(step => step.Kind is EtcdActionKind.Repair or EtcdActionKind.Restore)];
+        Assert.All(steps, step => Assert.NotEqual(EtcdActionCondition.None, step.Condition));
+
+        folder.Succeed(steps.First(step => Old.Any(host => step.Command.Contains($"-FromMember {host.Name}")) == keepsOld).Command);
+
+        // An old member that has run beside the others also has their last writes.
+        Assert.All(_hosts, host => Assert.Equal((keepsOld ? OldKeys : 0, !keepsOld), (Count(host, "old"), Count(host, "new") == newKeys)));
+        Assert.Equal([true], folder.Succeed("T | Test-EtcdClusterHealth -Quiet").As<bool>());
+        Assert.DoesNotContain(Status(folder).Findings, finding => finding.Severity == EtcdFindingSeverity.Critical);
+    }
+
+    private static string Show(OperatorFolder folder)
+    {
+        string view = folder.Succeed("T | Get-EtcdCluster | Out-String -Width 200").As<string>().Single();
+        TestContext.Current.TestOutputHelper!.WriteLine(view);
+        return view;
+    }
+
+    private static EtcdClusterStatus Status(OperatorFolder folder)
+        => folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+
+    private string UidKey() => Emptied[0].Ctl("ctl get /etcdha/ --prefix --keys-only");
+
+    private void MoveLeader(LabHost target)
+    {
+        string id = target.Ctl("ctl endpoint status | cut -d, -f2").Trim();
+        _hosts.Reverse().First(IsLeader).Ctl($"ctl move-leader {id}");
+    }
+
+    private static bool IsLeader(LabHost host) => Field(host, "Leader") == Field(host, "MemberID");
+
+    private static (int Term, int Index) RaftPosition(LabHost host) => ((int)Field(host, "RaftTerm"), (int)Field(host, "RaftIndex"));
+
+    private static ulong Field(LabHost host, string name) => ulong.Parse(
+        host.Ctl($"ctl endpoint status -w fields | sed -n 's/^\"{name}\" : //p' | tail -1"), CultureInfo.InvariantCulture);
+
+    private static void Put(LabHost host, string prefix, int keys)
+        => host.Ctl($"for key in $(seq {keys}); do ctl put {prefix}/$key value; done");
+
+    private static int Count(LabHost host, string prefix) => int.Parse(
+        host.Ctl($"ctl get '{prefix}' --prefix --keys-only | grep -c . || :"), CultureInfo.InvariantCulture);
+
+    private static void AwaitQuorum(LabHost host) => host.Ctl("for try in $(seq 30); do ctl get kept && exit; sleep 0.5; done; exit 1");
+}
