@@ -24,6 +24,9 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
     /// <inheritdoc cref="EtcdAccess.RequestTimeout"/>
     public TimeSpan RequestTimeout { get; init; }
 
+    /// <summary>The credentials that the caller has chosen; null to read them.</summary>
+    public EtcdClientCredentials? Credentials { get; init; }
+
     public EtcdRoute Route => probe.Route;
 
     public async Task<IReadOnlyList<EtcdEndpointHealth>> CheckAsync(EtcdTopology topology, CancellationToken cancellationToken)
@@ -178,7 +181,7 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         await _reading.WaitAsync(cancellationToken);
         try
         {
-            return _access ??= new EtcdAccess(await ReadAsync(topology, cancellationToken), commandTimeout)
+            return _access ??= new EtcdAccess(Credentials ?? await ReadAsync(topology, cancellationToken), commandTimeout)
             {
                 LoginTimeout = LoginTimeout,
                 RequestTimeout = RequestTimeout,

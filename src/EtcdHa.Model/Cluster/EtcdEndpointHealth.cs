@@ -23,7 +23,7 @@ public sealed record EtcdEndpointHealth : ICompactJson, IEtcdTestResult
 
     /// <summary>
     /// Whether a linearizable read succeeded and no alarm is active. A learner cannot serve linearizable reads, so it is healthy if it
-    /// answers from its local data and follows a leader.
+    /// answers from its local data and follows a leader. Test-EtcdClusterHealth also requires one cluster ID and the same data.
     /// </summary>
     public required bool Healthy { get; init; }
 
@@ -114,7 +114,7 @@ public sealed record EtcdEndpointHealth : ICompactJson, IEtcdTestResult
 
     /// <summary>
     /// A warning that the endpoint's member ID and cluster ID belong to another cluster; empty if they match the topology or cannot be
-    /// compared. The warning does not make the endpoint unhealthy.
+    /// compared. The warning alone does not make the endpoint unhealthy.
     /// </summary>
     public string Warning { get; init; } = "";
 
@@ -146,6 +146,12 @@ public sealed record EtcdEndpointHealth : ICompactJson, IEtcdTestResult
 
     /// <summary>Whether the member refused the client certificate.</summary>
     internal bool IsClientRefused { get; init; }
+
+    /// <summary>Whether the workstation rejected the member's certificate.</summary>
+    internal bool IsServerRejected { get; init; }
+
+    /// <summary>Whether the endpoint is unhealthy only because the members have different cluster IDs or different data.</summary>
+    internal bool Disagrees { get; init; }
 
     /// <summary>Whether the endpoint is healthy.</summary>
     public bool Passed => Healthy;

@@ -36,7 +36,7 @@ internal static class ConnectionFault
         TlsHandshake handshake = stream.Handshake;
         if (handshake.ServerFault is { } serverFault)
         {
-            return new EtcdConnectionException(serverFault, error);
+            return new EtcdConnectionException(serverFault, error) { IsServerRejected = true };
         }
 
         TlsFailure failure = Classify(error, stream);

@@ -14,6 +14,9 @@ internal sealed class EtcdConnectionException(string reason, Exception? innerExc
 
     public bool IsClientRefused => Tls is TlsFailure.CertificateRefused or TlsFailure.ClosedAfterCertificate;
 
+    /// <summary>Whether the client has rejected the server's certificate.</summary>
+    public bool IsServerRejected { get; init; }
+
     /// <summary>What was in progress when the time ran out, such as "TLS handshake"; null if the failure is no timeout.</summary>
     public string? TimedOutAt { get; private init; }
 

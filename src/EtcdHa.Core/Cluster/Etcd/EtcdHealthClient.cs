@@ -97,6 +97,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                 IsSlow = error.Tls == TlsFailure.TimedOut,
                 HasHandshakeTimedOut = error.Tls == TlsFailure.TimedOut,
                 IsClientRefused = error.IsClientRefused,
+                IsServerRejected = error.IsServerRejected,
             };
         }
     }

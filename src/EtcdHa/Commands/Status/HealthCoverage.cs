@@ -1,7 +1,5 @@
 using EtcdHa.Async;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host;
 
 namespace EtcdHa.Commands;
 
@@ -37,18 +35,5 @@ internal static class HealthCoverage
         }
 
         return [.. covered];
-    }
-
-    /// <summary>Returns an error if the selected members of a new cluster wait for others that are not installed; otherwise null.</summary>
-    public static async Task<EtcdHaException?> TooFewStartedAsync(
-        EtcdEndpointHealth[] rows, IReadOnlyDictionary<EtcdTopology, ClusterHosts> hosts, CancellationToken cancellationToken)
-    {
-        if (Array.Find(rows, row => !row.Healthy) is not { Topology: { ClusterId: null } topology } waiting
-            || !hosts.TryGetValue(topology, out ClusterHosts? cluster))
-        {
-            return null;
-        }
-
-        return await FirstQuorum.RefusalAsync(topology, cluster, [.. topology.Members], cancellationToken);
     }
 }

@@ -5,6 +5,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
@@ -28,13 +29,17 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet works with every etcd 3 version. For etcd 3.6, each row also shows the database quota and the storage version. If an
 /// etcd version does not support alarms, the row shows no alarms.</para>
 /// <para>By default, the cmdlet authenticates with the healthcheck-client certificate in the staging folder. To use the API server's client
-/// certificate instead, specify -Client ApiServer. You can also specify your own certificate files.</para>
+/// certificate instead, specify -Client ApiServer. You can also specify your own certificate files. If the staging folder is missing or has
+/// no keys, the cmdlet reads a client certificate from a member's host over SSH, and keeps its key only in memory.</para>
+/// <para>If the members that respond have different cluster IDs or different data, all of them count as unhealthy. The cmdlet compares
+/// hashes at one revision, so a member that is only catching up is not reported. Members with different etcd versions are not
+/// compared.</para>
 /// <para>The cmdlet connects directly. If a member does not answer that way, it uses an SSH tunnel to the member's host, and the From
 /// property names that host. Behind a jump host, the tunnel comes first. Use -From to test the connections from one host, such as a control
 /// plane host, to every member. No tunnel opens a listening port on the workstation.</para>
 /// <para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs
-/// differ, the cmdlet writes a warning, but the endpoint still counts as healthy. The likely causes are that the member has data from an
-/// older cluster, or that members were removed after the cluster was created.</para>
+/// differ, the cmdlet writes a warning, which alone does not make the endpoint unhealthy. The likely causes are that the member has data
+/// from an older cluster, or that members were removed after the cluster was created.</para>
 /// <para>A member reports its member ID and cluster ID only while its cluster has a leader. For example, a single member that is left over
 /// from an older, larger cluster cannot elect a leader, so its row shows neither ID.</para>
 /// <para>A learner is a non-voting member that is still copying the cluster's data. A learner counts as healthy while it follows a leader.
@@ -44,7 +49,9 @@ namespace EtcdHa.Commands;
 /// <para>If an earlier cmdlet in the pipeline has failed for a member, that member gets an unhealthy row, and -Quiet returns $false. If you
 /// select only some members, a warning and the UncheckedMembers property name the others.</para>
 /// <para>While -Wait waits for a member that does not respond, the cmdlet watches the kubelet and etcd on its host over SSH. It stops early
-/// if etcd rejects a flag, the image cannot be pulled, a port is in use, or the kubelet of a new member is not running.</para>
+/// if etcd rejects a flag, the image cannot be pulled, a port is in use, or the kubelet of a new member is not running. It also stops if
+/// a member is stopped or not installed, too few members are left for a quorum, an alarm is active, a certificate is rejected, or a member
+/// belongs to another cluster.</para>
 /// <para>The first time that the cmdlet finds a new cluster with a quorum, it saves clusterId and clusterUid in the topology file and in
 /// the staging folder, and shows the next steps. It changes nothing else.</para>
 /// <para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the
@@ -80,6 +87,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
     private const string RowsSet = "Rows";
     private const string QuietSet = "Quiet";
     private const int ActivityId = 2379;
+    private const int ComparisonTimeoutFactor = 6;
     private const string Activity = "Waiting for a healthy etcd cluster";
 
     private HealthCredentials _credentials = new(EtcdClientIdentity.Healthcheck, null, null, null, new());
@@ -112,8 +120,8 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(120);
 
     /// <summary>
-    /// How long to wait for one endpoint to respond. A slow SSH login does not count. Specify a duration such as 90s or 5m, or a number of
-    /// seconds.
+    /// How long to wait for one endpoint to respond. A slow SSH login does not count. The comparison of the members' data may take six
+    /// times as long. Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 3600)]
     public TimeSpan ResponseTimeout { get; set; } = TimeSpan.FromSeconds(5);
@@ -229,6 +237,8 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
                 topology => new ClusterHosts(connector, member => targets.Resolve(member, topology)) { Silent = connector });
         Dictionary<EtcdTopology, StartWatch> watches =
             hosts.ToDictionary(h => h.Key, h => new StartWatch(h.Key, h.Value, TimeProvider.System));
+        Dictionary<EtcdTopology, WaitObstacles> obstacles =
+            hosts.ToDictionary(h => h.Key, h => new WaitObstacles(h.Key, h.Value, TimeProvider.System));
         try
         {
             foreach (MemberWork work in members.DistinctBy(w => w.StagingPath))
@@ -237,12 +247,13 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
             }
 
             IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
-                async () => [.. EtcdStatus.Compare(await Task.WhenAll(members.Select(CheckAsync)))],
-                row => row.Healthy || IsWaitFutile(row, watches[row.Topology!]),
+                CheckAllAsync,
+                row => row.Healthy || IsWaitFutile(row, watches[row.Topology!], obstacles[row.Topology!]),
                 _waits ? Timeout : TimeSpan.Zero,
                 WatchAsync,
                 TimeProvider.System,
                 cancellationToken);
+            rows = [.. (await Task.WhenAll(rows.GroupBy(row => (row.Topology, row.StagingPath)).Select(CompareAsync))).SelectMany(r => r)];
             if (!route.Tunneled.IsEmpty && !Quiet)
             {
                 pipeline.WriteHost($"{EtcdRoute.Note}.", Activity);
@@ -250,13 +261,32 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
 
             RecordFirstBuilds(rows, pipeline);
             EtcdEndpointHealth[] all = HealthCoverage.Complete(Explained([.. rows]), FailedEarlier, pipeline);
-            EtcdHaException? tooFew = _waits ? await HealthCoverage.TooFewStartedAsync(all, hosts, cancellationToken) : null;
-            Report(all, watches, tooFew, pipeline);
+            Report(all, watches, FutileWaitError(rows, obstacles), pipeline);
         }
         finally
         {
             pipeline.WriteProgress(new ProgressRecord(ActivityId, Activity, "Done") { RecordType = ProgressRecordType.Completed });
             await Task.WhenAll(hosts.Values.Select(cluster => cluster.DisposeAsync().AsTask()));
+        }
+
+        async Task<IReadOnlyList<EtcdEndpointHealth>> CheckAllAsync()
+        {
+            EtcdEndpointHealth[] now = [.. EtcdStatus.Compare(await Task.WhenAll(members.Select(CheckAsync)))];
+            if (_waits)
+            {
+                await Task.WhenAll(
+                    now.GroupBy(row => row.Topology!).Select(rows => obstacles[rows.Key].ObserveAsync([.. rows], cancellationToken)));
+            }
+
+            return now;
+        }
+
+        async Task<IReadOnlyList<EtcdEndpointHealth>> CompareAsync(IEnumerable<EtcdEndpointHealth> cluster)
+        {
+            string staging = cluster.First().StagingPath!;
+            await using EtcdClusterClient etcd = new(probe, hosts: null, staging, ResponseTimeout) { Credentials = credentials[staging] };
+            return await HealthAgreement.ApplyAsync(
+                etcd, [.. cluster], ComparisonTimeoutFactor * ResponseTimeout, text => pipeline.WriteWarning(text), cancellationToken);
         }
 
         async Task<EtcdEndpointHealth> CheckAsync(MemberWork work)
@@ -273,11 +303,38 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         }
     }
 
-    private bool IsWaitFutile(EtcdEndpointHealth row, StartWatch watch)
+    private bool IsWaitFutile(EtcdEndpointHealth row, StartWatch watch, WaitObstacles obstacles)
     {
-        int size = row.Topology!.Members.Count;
-        int droppedOut = FailedEarlier.Count(failed => failed.StagingPath == row.StagingPath);
-        return watch.FailureOf(row.Member!) is not null || watch.IsQuorumImpossible || !QuorumRule.IsMajority(size - droppedOut, size);
+        IReadOnlyList<EtcdMember> members = row.Topology!.Members;
+        IEnumerable<EtcdMember> droppedOut = FailedEarlier.Where(failed => failed.StagingPath == row.StagingPath).Select(one => one.Member);
+        int left = members.Except(droppedOut).Except(obstacles.Absent).Count(member => watch.FailureOf(member) is null);
+        bool isBlocked = watch.FailureOf(row.Member!) is not null || obstacles.ReasonOf(row.Member!) is not null;
+        return isBlocked || !QuorumRule.IsMajority(left, members.Count);
+    }
+
+    // Returns null if more time may help.
+    private static EtcdHaException? FutileWaitError(
+        IEnumerable<EtcdEndpointHealth> rows, Dictionary<EtcdTopology, WaitObstacles> obstacles)
+    {
+        foreach (IGrouping<EtcdTopology, EtcdEndpointHealth> failed in rows.Where(row => !row.Healthy).GroupBy(row => row.Topology!))
+        {
+            EtcdTopology topology = failed.Key;
+            WaitObstacles found = obstacles[topology];
+            if (topology.ClusterId is null && FirstQuorum.Refusal(topology, found.Absent) is { } tooFew)
+            {
+                return tooFew;
+            }
+
+            IEnumerable<string> ofMembers = topology.Members.GroupBy(found.ReasonOf).Where(same => same.Key is not null)
+                .Select(same => $"{string.Join(", ", same)}: {same.Key}");
+            string[] reasons = [.. failed.Where(row => row.Disagrees).Select(row => row.Error).Union(ofMembers)];
+            if (reasons.Length > 0)
+            {
+                return new EtcdClusterException(EtcdError.WaitCannotSucceed, string.Join("; ", reasons)) { Subject = topology };
+            }
+        }
+
+        return null;
     }
 
     // This cmdlet is the last step of the guide, and the first that sees a new cluster with a quorum.
@@ -323,7 +380,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
                 .SelectMany(cluster => BootstrapIds.Explain((EtcdTopology)cluster.Key!, [.. cluster]))];
 
     private void Report(
-        EtcdEndpointHealth[] rows, Dictionary<EtcdTopology, StartWatch> watches, EtcdHaException? tooFew, IPipeline pipeline)
+        EtcdEndpointHealth[] rows, Dictionary<EtcdTopology, StartWatch> watches, EtcdHaException? futile, IPipeline pipeline)
     {
         foreach (EtcdEndpointHealth row in rows.Where(r => r.Warning.Length > 0))
         {
@@ -361,6 +418,11 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
             }
         }
 
+        if (Quiet && futile is not null)
+        {
+            pipeline.WriteWarning(futile.Message);
+        }
+
         bool hasWaitFailed = _waits && rows.Any(row => !row.Healthy);
         if (!hasWaitFailed || Quiet || Verdict!.IsExplained)
         {
@@ -370,7 +432,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         string reasons = string.Join("; ", rows.Where(r => !r.Healthy).Select(r => $"{r.Member}: {r.Error}"));
         EtcdHaException error = FailedEarlier.Count > 0
             ? new EtcdClusterException(EtcdError.MembersDroppedOut, string.Join(", ", FailedEarlier)) { Subject = rows[0].Topology }
-            : tooFew ?? new EtcdTimeoutException(EtcdError.ClusterUnhealthy, Timeout.TotalSeconds, reasons) { Subject = rows[0].Topology };
+            : futile ?? new EtcdTimeoutException(EtcdError.ClusterUnhealthy, Timeout.TotalSeconds, reasons) { Subject = rows[0].Topology };
         Verdict.IsExplained = true;
         pipeline.WriteError(ErrorRecords.From(error, null));
     }

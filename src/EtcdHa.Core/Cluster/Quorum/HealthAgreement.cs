@@ -1,0 +1,74 @@
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Cluster.Quorum;
+
+/// <summary>Checks that members, which each pass their own health check, are one cluster with the same data.</summary>
+internal static class HealthAgreement
+{
+    /// <summary>Returns the rows. If the members disagree, all are unhealthy, because a health check cannot know who is right.</summary>
+    /// <param name="rows">The health checks of members of one topology.</param>
+    /// <param name="timeout">The limit for the comparison of the data. A member that has not answered by then shows no difference.</param>
+    public static async Task<IReadOnlyList<EtcdEndpointHealth>> ApplyAsync(
+        IEtcdClusterClient etcd, IReadOnlyList<EtcdEndpointHealth> rows, TimeSpan timeout, Action<string> warn,
+        CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(timeout);
+        try
+        {
+            string? difference = DescribeClusterIds(rows) ?? await DescribeDataAsync(etcd, rows, limit.Token);
+            return [.. rows.Select(row => row.Healthy && difference is not null ? Failed(row, difference) : row)];
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            warn($"The members' data was not compared within {timeout.TotalSeconds} s. To wait longer, increase -ResponseTimeout.");
+            return rows;
+        }
+    }
+
+    private static EtcdEndpointHealth Failed(EtcdEndpointHealth row, string error)
+        => row with { Healthy = false, Error = error, Disagrees = true };
+
+    // A member that is unhealthy fails the check by itself, and says nothing against the others.
+    private static string? DescribeClusterIds(IReadOnlyList<EtcdEndpointHealth> rows)
+    {
+        string[] clusters =
+        [
+            .. rows.Where(row => row.Healthy && row.ClusterId is not null).GroupBy(row => row.ClusterId, row => row.Member)
+                .Select(members => $"{members.Key} on {string.Join(", ", members)}"),
+        ];
+        return clusters.Length > 1 ? $"the members have different cluster IDs: {string.Join("; ", clusters)}" : null;
+    }
+
+    private static async Task<string?> DescribeDataAsync(
+        IEtcdClusterClient etcd, IReadOnlyList<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
+    {
+        EtcdEndpointHealth[] voters = [.. rows.Where(row => row.Healthy && row.HasQuorum == true)];
+        if (voters.Length < 2)
+        {
+            return null;
+        }
+
+        // The view has only these members, so that the comparison waits for no other.
+        ClusterView view = new()
+        {
+            Hosts = new Dictionary<string, HostEtcd>(),
+            Quorum = new()
+            {
+                Topology = voters[0].Topology! with { Members = [.. voters.Select(row => row.Member!)] },
+                IsMemberListKnown = false,
+                Members = [.. voters.Select(EntryOf)],
+            },
+        };
+        if (!view.HasOneVersion)
+        {
+            return null;
+        }
+
+        EtcdMember[][] sides = DataComparison.Sides(await DataComparison.CompareAsync(etcd, view, cancellationToken));
+        return sides.Length > 1 ? DataComparison.Describe(sides) : null;
+    }
+
+    private static EtcdQuorumMember EntryOf(EtcdEndpointHealth row)
+        => new() { Name = row.Member!.Name, Member = row.Member, Health = row, ServingState = EtcdServingState.Serving };
+}

@@ -1,0 +1,74 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Tests.Cluster.Diagnosis;
+using EtcdHa.Core.Tests.Engine;
+using static EtcdHa.EtcdDataState;
+
+namespace EtcdHa.Core.Tests.Cluster.Quorum;
+
+public sealed class DataComparisonTests
+{
+    private static readonly ClusterView View = ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy])).View;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(500, 400, 600, 0)]
+    [InlineData(500, 400, 120, 0)]
+    [InlineData(500, 0, 900, 800)]
+    public async Task Members_that_stay_compacted_to_different_revisions_have_different_data(
+        long oldRevision, long oldCompaction, long newRevision, long newCompaction)
+    {
+        FakeHealth health = new()
+        {
+            Hash = (member, revision) => member.Name == "infra0"
+                ? HashAt(revision, new(1, oldCompaction, oldRevision))
+                : HashAt(revision, new(2, newCompaction, newRevision)),
+        };
+
+        Assert.Equal([NoMajority, NoMajority, NoMajority], await CompareAsync(health));
+    }
+
+    [Fact]
+    public async Task A_member_that_applies_writes_and_a_compaction_late_has_the_same_data()
+    {
+        FakeHealth health = new();
+        health.Hash = (member, revision) => HashAt(revision, IsLate(member) ? new(1, 0, 100) : new(2, 300, 900));
+
+        Assert.All(await CompareAsync(health), state => Assert.True(state is Consistent or Unknown));
+
+        // A linearizable read returns only when the member has caught up.
+        bool IsLate(EtcdMember member) => member.Name == "infra0" && health.QueryCount == 0;
+    }
+
+    [Fact]
+    public async Task Hashes_at_different_revisions_are_not_compared()
+    {
+        int calls = 0;
+        FakeHealth health = new() { Hash = (_, _) => ++calls <= 3 ? throw Failure("timed out") : new((uint)calls, 0, calls) };
+
+        Assert.Equal([Unknown, Unknown, Unknown], await CompareAsync(health));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task The_health_check_fails_for_all_members_if_their_data_differs(uint hashOfFirst, bool isHealthy)
+    {
+        FakeHealth health = new() { Hash = (member, _) => new(member.Name == "infra0" ? hashOfFirst : 1, 0, 50) };
+        EtcdTopology topology = View.Quorum.Topology;
+        EtcdEndpointHealth[] rows = [.. (await health.CheckAsync(topology, Token)).Select(row => row with { Topology = topology })];
+
+        IReadOnlyList<EtcdEndpointHealth> judged = await HealthAgreement.ApplyAsync(health, rows, HangGuard.Limit, Assert.Fail, Token);
+
+        Assert.Equal([isHealthy, isHealthy, isHealthy], judged.Select(row => row.Healthy));
+    }
+
+    private static EtcdDataHash HashAt(long revision, EtcdDataHash data)
+        => revision > 0 && revision < data.CompactRevision ? throw Failure("mvcc: required revision has been compacted") : data;
+
+    private static EtcdClusterException Failure(string reason) => new(EtcdError.EtcdHashFailed, "endpoint", reason);
+
+    private static async Task<EtcdDataState[]> CompareAsync(FakeHealth health)
+        => [.. (await DataComparison.CompareAsync(health, View, Token)).Select(row => row.State)];
+}
