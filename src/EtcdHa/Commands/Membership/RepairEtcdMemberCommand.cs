@@ -123,6 +123,10 @@ public sealed class RepairEtcdMemberCommand : ProcedureCommand
     private RepairMemberRequest RequestFor(EtcdMember member)
     {
         EtcdMember repaired = Address is null ? member : member.OnHost(Address);
-        return new(member, repaired with { Ssh = SshTarget ?? repaired.Ssh }) { MayFinishUpgrade = FinishUpgrade, MayLoseData = AllowDataLoss };
+        return new(member, repaired with { Ssh = SshTarget ?? repaired.Ssh })
+        {
+            MayFinishUpgrade = FinishUpgrade,
+            MayLoseData = AllowDataLoss,
+        };
     }
 }

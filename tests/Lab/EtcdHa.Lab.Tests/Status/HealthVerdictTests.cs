@@ -26,7 +26,8 @@ public sealed class HealthVerdictTests(OwnClusters clusters)
         RequireEnd($"T | {Wait}", "infra2: etcd is stopped or not installed");
 
         folder.Succeed($"T | Install-EtcdStaticPod -Member infra2; T | {Wait}");
-        RequireEnd($"T | {Wait} -CaPath ./etcd-staging/infra0/pki/etcd/healthcheck-client.crt", "certificate");
+        folder.Succeed("New-EtcdTopology other=10.0.0.9 | New-EtcdKubeadmConfig -StagingPath ./other | New-EtcdCertificateAuthority");
+        RequireEnd($"T | {Wait} -CaPath ./other/pki/etcd/ca.crt", "certificate");
 
         Parallel.ForEach(Hosts.Skip(1), host => host.Root($"rm {Manifest}; while pgrep -x etcd; do sleep 0.1; done"));
         RequireEnd($"T | {Wait} -Member infra0", "infra1, infra2: etcd is stopped");
@@ -60,14 +61,14 @@ public sealed class HealthVerdictTests(OwnClusters clusters)
     public async Task Writes_compactions_and_a_member_that_catches_up_raise_no_alarm()
     {
         using var folder = OperatorFolder.Build(clusters.Reset());
-        Task writing = Task.WhenAll(Hosts.Take(2).Select(host => Task.Run(() => host.Ctl("""
+        Task writing = Task.WhenAll(Hosts.Take(2).Select(host => Task.Run(() => host.Ctl($$"""
             rm -f /run/enough
             (until [ -e /run/enough ]; do ctl put load 1 -w fields | sed -n 's/"Revision" : //p' | while read -r revision; do
                 ctl compact $revision || :; done; done) > /dev/null 2>&1 &
             pki=/etc/kubernetes/pki/etcd
             until [ -e /run/enough ]; do
-                curl -s --cacert $pki/ca.crt --cert $pki/peer.crt --key $pki/peer.key -d '{"key":"YQ==","value":"YQ=="}' \
-                    'https://127.0.0.1:2379/v3/kv/put?[1-300]' > /dev/null || :
+                curl -sZ --cacert $pki/ca.crt --cert $pki/peer.crt --key $pki/peer.key -d '{"key":"YQ==","value":"YQ=="}' \
+                    'https://{{host.Address}}:2379/v3/kv/put?[1-300]' > /dev/null || :
             done
             wait
             """))));
