@@ -130,9 +130,10 @@ internal static class QuorumFindings
         }
 
         // A member whose Raft log is behind its database applies no entry. A restore from that database starts a new log.
+        // If the data is disputed, that finding has a restore for each side.
         List<Proposal> steps = [Proposals.Measure];
         MemberCopy? best = facts.Copies.OfType<MemberCopy>().FirstOrDefault(copy => copy.Problem is null);
-        if (best is not null)
+        if (best is not null && facts.DisputedSides.Count == 0)
         {
             steps.Add(facts.Commands.RollBackTo(best.Host).If(Questions.WritesKeepFailing));
         }
