@@ -18,6 +18,7 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
         MajorityIsBehind,
         OldMemberLeads,
         OldMemberWasCompacted,
+        OldMemberHasLaterTerm,
     }
 
     private LabHost[] Old => [.. _hosts.Take(_hosts.Count / 2)];
@@ -29,6 +30,7 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
     [InlineData(3, Fault.MajorityIsBehind, "new")]
     [InlineData(3, Fault.OldMemberLeads, "new")]
     [InlineData(3, Fault.OldMemberWasCompacted, "old")]
+    [InlineData(3, Fault.OldMemberHasLaterTerm, "new")]
     [InlineData(5, Fault.OldMemberLeads, "new")]
     [InlineData(5, Fault.MajorityIsBehind, "old")]
     public void On_a_cluster_that_was_built_by_hand_each_answer_has_a_command_that_keeps_its_data(int size, Fault fault, string wanted)
@@ -104,6 +106,8 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
             Old[0].Ctl($"ctl compact {OldKeys}");
         }
 
+        // A leader that stops hands over, and so ends with a later term. It then wins the next election, and nothing is committed.
+        MoveLeader(fault == Fault.OldMemberHasLaterTerm ? Old[0] : Emptied[0]);
         Parallel.ForEach(Old, AwaitQuorum);
         (int term, int index) = RaftPosition(Old[0]);
         Parallel.ForEach(Old, host => host.Root($"mv {Manifest} /var/tmp; while pgrep -x etcd; do sleep 0.1; done"));
