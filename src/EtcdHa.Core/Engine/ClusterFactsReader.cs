@@ -310,10 +310,7 @@ internal sealed class ClusterFactsReader(
     private async Task<ClusterFacts> WithDetailsAsync(ClusterFacts facts, FactParts parts, CancellationToken cancellationToken)
     {
         Task<IReadOnlyList<EtcdDataComparison>> comparison = CompareAsync(facts, parts, cancellationToken);
-        Task<HostFacts[]> explained = Task.WhenAll(facts.Hosts.Select(
-            host => parts.HasFlag(FactParts.Faults) && !facts.IsForeign(host.Member) && !facts.IsUpToDate(host.Member)
-                ? _hostReader.ExplainAsync(host, cancellationToken)
-                : Task.FromResult(host)));
+        Task<HostFacts[]> explained = Task.WhenAll(facts.Hosts.Select(host => WithFaultsAsync(facts, host, parts, cancellationToken)));
         Task<FoundCauses> causes = parts.HasFlag(FactParts.Causes)
             ? new CauseReader(facts, hosts, clock).ReadAsync(cancellationToken)
             : Task.FromResult(FoundCauses.None);
@@ -332,6 +329,28 @@ internal sealed class ClusterFactsReader(
             ListeningUnlisted = await listening,
             Causes = await causes,
         };
+    }
+
+    private async Task<HostFacts> WithFaultsAsync(ClusterFacts facts, HostFacts host, FactParts parts, CancellationToken cancellationToken)
+    {
+        if (!parts.HasFlag(FactParts.Faults) || facts.IsForeign(host.Member))
+        {
+            return host;
+        }
+
+        if (!facts.IsUpToDate(host.Member))
+        {
+            return await _hostReader.ExplainAsync(host, cancellationToken);
+        }
+
+        // etcd refuses every read during a CORRUPT alarm, so only the database shows the UID key.
+        return facts.View.IsCorrupt ? host with { HasUidKey = await OrAsync(SearchKeyAsync(), _ => null) } : host;
+
+        async Task<bool?> SearchKeyAsync()
+        {
+            HostSession session = await hosts.OpenAsync(host.Member, cancellationToken);
+            return await session.QueryAsync(HostDatabase.HasUidKeyQuery(topology), cancellationToken);
+        }
     }
 
     // etcd completes no handshake before its first quorum. A handshake that hangs on the member's own host rules out the network, and a

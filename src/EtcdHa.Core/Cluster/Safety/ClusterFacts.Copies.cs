@@ -37,7 +37,10 @@ internal sealed partial record ClusterFacts
     {
         get
         {
-            if (!HasQuorum || IsSplit || UidKeys.Values.Count(History.HasOwnUid) >= Majority)
+            int withKey = View.IsCorrupt && UidKeys.Count == 0
+                ? Members.Count(host => host.HasUidKey == true)
+                : UidKeys.Values.Count(History.HasOwnUid);
+            if (!HasQuorum || IsSplit || withKey >= Majority)
             {
                 return [];
             }

@@ -365,6 +365,9 @@ public sealed class MembershipTests(OwnClusters clusters)
         using LabSession session =
             Begin(hosts, out _, "-ExtraArgs experimental-initial-corrupt-check=false, experimental-corrupt-check-time=2s");
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
+
+        // The backup writes the UID key, without which the majority would not win by default.
+        session.Run("$topology | Backup-EtcdCluster -Path \"$staging-backups\" -StagingPath $staging", ScriptTimeout).RequireNoErrors();
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "put fault value-right");
         hosts[1].Root("""
             cd /etc/kubernetes/manifests
