@@ -21252,6 +21252,17 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowDataLoss</maml:name>
+          <maml:description>
+            <maml:para>Removes the member even if its data differs and may be the correct data, because the majority may have started empty. You lose the data that only this member has. Get-EtcdCluster shows both sides.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>How long to wait for the cluster to reach a state in which the member can be removed safely. After the removal, the cmdlet waits up to the same time for the cluster to become healthy. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
@@ -21568,6 +21579,18 @@
         <maml:name>FinishUpgrade</maml:name>
         <maml:description>
           <maml:para>Removes the member even if it is the last one with the old etcd version in an unfinished upgrade. The upgrade cannot be rolled back afterwards.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowDataLoss</maml:name>
+        <maml:description>
+          <maml:para>Removes the member even if its data differs and may be the correct data, because the majority may have started empty. You lose the data that only this member has. Get-EtcdCluster shows both sides.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -22591,6 +22614,7 @@
       <maml:para>The cmdlet removes the member from the cluster and adds it again. The member then copies the data from the other members. Its old data directory is renamed, not deleted. Until the member is a voter again, the cluster tolerates one failure fewer.</maml:para>
       <maml:para>Use this cmdlet if a host was reinstalled, if a member did not finish joining the cluster, or if a data directory was wiped or damaged. With a wiped or damaged data directory, the etcd log shows "has already been bootstrapped" or "tocommit … is out of range". If a member is down but still has its data, start the member instead of repairing it.</maml:para>
       <maml:para>The cmdlet refuses to repair a healthy member, unless that member's data files were deleted, or its data differs from the data of the majority (see Get-EtcdMember). After repairing a member with differing data, the cmdlet clears etcd's Corrupt alarm.</maml:para>
+      <maml:para>A majority without the cluster's UID key may have started empty. The cmdlet then refuses to discard a member's differing data, unless you specify -AllowDataLoss.</maml:para>
       <maml:para>Before the repair, the cmdlet runs the checks of Test-EtcdHost and saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster. If the snapshot cannot be saved, the cmdlet stops without changing anything. To repair without a snapshot, specify -SkipSnapshot. To resume an interrupted repair, run the same command on any workstation that has the staging folder.</maml:para>
       <maml:para>With -Address, the cmdlet moves the member to a replacement host. The member then needs new certificates, so the CA's private key must be available. If the old host is reachable, the cmdlet uninstalls the member from that host, as Remove-EtcdMember does. The member keeps its name and its etcd arguments. If the member has a DNS name, it keeps that name too, and the cmdlet refuses unless the other members resolve the name to the new host.</maml:para>
       <maml:para>After you move a member with -Address, run Update-EtcdExternalConfig to update the etcd endpoints of the API servers. The updated topology is in the Topology property of the object that this cmdlet returns.</maml:para>
@@ -22675,6 +22699,17 @@
           <maml:name>FinishUpgrade</maml:name>
           <maml:description>
             <maml:para>Repairs the member even if it is the last one with the old etcd version in an unfinished upgrade. The upgrade cannot be rolled back afterwards.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowDataLoss</maml:name>
+          <maml:description>
+            <maml:para>Repairs the member even if its data differs and may be the correct data, because the majority may have started empty. You lose the data that only this member has. Get-EtcdCluster shows both sides.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -22896,6 +22931,18 @@
         <maml:name>FinishUpgrade</maml:name>
         <maml:description>
           <maml:para>Repairs the member even if it is the last one with the old etcd version in an unfinished upgrade. The upgrade cannot be rolled back afterwards.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowDataLoss</maml:name>
+        <maml:description>
+          <maml:para>Repairs the member even if its data differs and may be the correct data, because the majority may have started empty. You lose the data that only this member has. Get-EtcdCluster shows both sides.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -26639,14 +26686,15 @@
       <maml:para>The cmdlet does not need etcdctl. It connects to each endpoint over gRPC with mutual TLS, performs a linearizable read, and gets the alarms and the status. It returns one row for each endpoint, with the reason if the endpoint is unhealthy. As in etcdctl, an alarm on one member makes every endpoint unhealthy.</maml:para>
       <maml:para>To see the same columns as in 'etcdctl endpoint status', pipe the rows to Format-Table -View Status. That view shows the IDs, the Raft term and index, and the database size.</maml:para>
       <maml:para>The cmdlet works with every etcd 3 version. For etcd 3.6, each row also shows the database quota and the storage version. If an etcd version does not support alarms, the row shows no alarms.</maml:para>
-      <maml:para>By default, the cmdlet authenticates with the healthcheck-client certificate in the staging folder. To use the API server's client certificate instead, specify -Client ApiServer. You can also specify your own certificate files.</maml:para>
+      <maml:para>By default, the cmdlet authenticates with the healthcheck-client certificate in the staging folder. To use the API server's client certificate instead, specify -Client ApiServer. You can also specify your own certificate files. If the staging folder is missing or has no keys, the cmdlet reads a client certificate from a member's host over SSH, and keeps its key only in memory.</maml:para>
+      <maml:para>If the members that respond have different cluster IDs or different data, all of them count as unhealthy. The cmdlet compares hashes at one revision, so a member that is only catching up is not reported. Databases above 16 MB are hashed only if a member's revision stays behind; Get-EtcdCluster always hashes them. Members with different etcd versions are not compared.</maml:para>
       <maml:para>The cmdlet connects directly. If a member does not answer that way, it uses an SSH tunnel to the member's host, and the From property names that host. Behind a jump host, the tunnel comes first. Use -From to test the connections from one host, such as a control plane host, to every member. No tunnel opens a listening port on the workstation.</maml:para>
-      <maml:para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs differ, the cmdlet writes a warning, but the endpoint still counts as healthy. The likely causes are that the member has data from an older cluster, or that members were removed after the cluster was created.</maml:para>
+      <maml:para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs differ, the cmdlet writes a warning, which alone does not make the endpoint unhealthy. The likely causes are that the member has data from an older cluster, or that members were removed after the cluster was created.</maml:para>
       <maml:para>A member reports its member ID and cluster ID only while its cluster has a leader. For example, a single member that is left over from an older, larger cluster cannot elect a leader, so its row shows neither ID.</maml:para>
       <maml:para>A learner is a non-voting member that is still copying the cluster's data. A learner counts as healthy while it follows a leader. The Role column shows how far the learner has caught up.</maml:para>
       <maml:para>The cmdlet also warns if a server certificate expires within 30 days. The CertificateNotAfter property of each row has the expiry date.</maml:para>
       <maml:para>If an earlier cmdlet in the pipeline has failed for a member, that member gets an unhealthy row, and -Quiet returns $false. If you select only some members, a warning and the UncheckedMembers property name the others.</maml:para>
-      <maml:para>While -Wait waits for a member that does not respond, the cmdlet watches the kubelet and etcd on its host over SSH. It stops early if etcd rejects a flag, the image cannot be pulled, a port is in use, or the kubelet of a new member is not running.</maml:para>
+      <maml:para>While -Wait waits for a member that does not respond, the cmdlet watches the kubelet and etcd on its host over SSH. It stops early if etcd rejects a flag, the image cannot be pulled, a port is in use, or the kubelet of a new member is not running. It also stops if a member is stopped or not installed, too few members are left for a quorum, an alarm is active, a certificate is rejected, or a member belongs to another cluster.</maml:para>
       <maml:para>The first time that the cmdlet finds a new cluster with a quorum, it saves clusterId and clusterUid in the topology file and in the staging folder, and shows the next steps. It changes nothing else.</maml:para>
       <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
@@ -26692,7 +26740,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ResponseTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for one endpoint to respond. A slow SSH login does not count. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for one endpoint to respond. A slow SSH login does not count. The comparison of the members' data may take six times as long. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -26900,7 +26948,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ResponseTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for one endpoint to respond. A slow SSH login does not count. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for one endpoint to respond. A slow SSH login does not count. The comparison of the members' data may take six times as long. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -27110,7 +27158,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ResponseTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for one endpoint to respond. A slow SSH login does not count. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for one endpoint to respond. A slow SSH login does not count. The comparison of the members' data may take six times as long. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>

@@ -5,6 +5,9 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// <summary>Checks that members, which each pass their own health check, are one cluster with the same data.</summary>
 internal static class HealthAgreement
 {
+    // A hash reads the whole database, and a monitor may check every few seconds.
+    private const long MaxAlwaysHashedBytes = 16 << 20;
+
     /// <summary>Returns the rows. If the members disagree, all are unhealthy, because a health check cannot know who is right.</summary>
     /// <param name="rows">The health checks of members of one topology.</param>
     /// <param name="timeout">The limit for the comparison of the data. A member that has not answered by then shows no difference.</param>
@@ -49,6 +52,11 @@ internal static class HealthAgreement
             return null;
         }
 
+        if (voters.Any(row => row.DbSize > MaxAlwaysHashedBytes) && !await IsAnyBehindAsync(etcd, voters, cancellationToken))
+        {
+            return null;
+        }
+
         // The view has only these members, so that the comparison waits for no other.
         ClusterView view = new()
         {
@@ -67,6 +75,17 @@ internal static class HealthAgreement
 
         EtcdMember[][] sides = DataComparison.Sides(await DataComparison.CompareAsync(etcd, view, cancellationToken));
         return sides.Length > 1 ? DataComparison.Describe(sides) : null;
+    }
+
+    // After a linearizable read, a member with the same data has at least every revision that another member has reported before.
+    private static async Task<bool> IsAnyBehindAsync(
+        IEtcdClusterClient etcd, EtcdEndpointHealth[] voters, CancellationToken cancellationToken)
+    {
+        long? highest = voters.Max(row => row.Revision);
+        EtcdMember[] lower = [.. voters.Where(row => row.Revision < highest).Select(row => row.Member!)];
+        IReadOnlyDictionary<EtcdMember, UidKey> reads =
+            await UidKey.ReadAllAsync(etcd, voters[0].Topology!, lower, _ => { }, cancellationToken);
+        return reads.Values.Any(read => read.Revision < highest);
     }
 
     private static EtcdQuorumMember EntryOf(EtcdEndpointHealth row)

@@ -38,7 +38,7 @@ internal static class BootstrapRule
         }
 
         string names = string.Join(", ", startable.Select(h => h.Member));
-        return new EtcdClusterException(EtcdError.BootstrapRefused, facts.ClusterId, names, facts.Staged.Path) { Subject = facts.Topology };
+        return new EtcdClusterException(EtcdError.BootstrapRefused, facts.ClusterId, names) { Subject = facts.Topology };
 
         // The node of kubeadm init bootstraps without any other member. Refusing to start the others would only keep the quorum lost.
         bool StartsByItself(HostFacts host)

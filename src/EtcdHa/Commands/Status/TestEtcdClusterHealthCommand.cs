@@ -32,8 +32,8 @@ namespace EtcdHa.Commands;
 /// certificate instead, specify -Client ApiServer. You can also specify your own certificate files. If the staging folder is missing or has
 /// no keys, the cmdlet reads a client certificate from a member's host over SSH, and keeps its key only in memory.</para>
 /// <para>If the members that respond have different cluster IDs or different data, all of them count as unhealthy. The cmdlet compares
-/// hashes at one revision, so a member that is only catching up is not reported. Members with different etcd versions are not
-/// compared.</para>
+/// hashes at one revision, so a member that is only catching up is not reported. Databases above 16 MB are hashed only if a member's
+/// revision stays behind; Get-EtcdCluster always hashes them. Members with different etcd versions are not compared.</para>
 /// <para>The cmdlet connects directly. If a member does not answer that way, it uses an SSH tunnel to the member's host, and the From
 /// property names that host. Behind a jump host, the tunnel comes first. Use -From to test the connections from one host, such as a control
 /// plane host, to every member. No tunnel opens a listening port on the workstation.</para>

@@ -64,6 +64,34 @@ public sealed class DataComparisonTests
         Assert.Equal([isHealthy, isHealthy, isHealthy], judged.Select(row => row.Healthy));
     }
 
+    [Theory]
+    [InlineData(50, true)]
+    [InlineData(40, false)]
+    public async Task The_health_check_hashes_a_large_database_only_if_a_member_stays_behind(long revisionAfterRead, bool isHealthy)
+    {
+        int hashes = 0;
+        FakeHealth health = new()
+        {
+            Key = new(null, revisionAfterRead),
+            Hash = (member, _) =>
+            {
+                Interlocked.Increment(ref hashes);
+                return new(member.Name == "infra0" ? 2u : 1u, 0, 50);
+            },
+        };
+        EtcdTopology topology = View.Quorum.Topology;
+        EtcdEndpointHealth[] rows =
+        [
+            .. (await health.CheckAsync(topology, Token))
+                .Select((row, i) => row with { Topology = topology, DbSize = 2L << 30, Revision = i == 0 ? 40 : 50 }),
+        ];
+
+        IReadOnlyList<EtcdEndpointHealth> judged = await HealthAgreement.ApplyAsync(health, rows, HangGuard.Limit, Assert.Fail, Token);
+
+        Assert.Equal([isHealthy, isHealthy, isHealthy], judged.Select(row => row.Healthy));
+        Assert.Equal(isHealthy, hashes == 0);
+    }
+
     private static EtcdDataHash HashAt(long revision, EtcdDataHash data)
         => revision > 0 && revision < data.CompactRevision ? throw Failure("mvcc: required revision has been compacted") : data;
 

@@ -46,9 +46,10 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
                     "find /home/ubuntu -mindepth 1 -maxdepth 1 ! -name .ssh ! -name '.bash*' ! -name .profile "
                     + "-printf '%m %u:%g %y %p\\n'"));
 
-            // If another test has copied the file again since the first build, its cluster state is "existing".
+            // If another test has written or copied the file again since the first build, its cluster state is "existing".
+            string staged = File.ReadAllText(Path.Combine(Cluster.Staging, host.Name, "kubeadmcfg.yaml"));
             Assert.Equal(
-                File.ReadAllText(Path.Combine(Cluster.Staging, host.Name, "kubeadmcfg.yaml")),
+                staged.Replace("existing", "new", StringComparison.Ordinal),
                 host.Root("sed s/existing/new/ /home/ubuntu/kubeadmcfg.yaml") + "\n");
         });
 
