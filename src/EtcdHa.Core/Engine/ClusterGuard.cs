@@ -21,6 +21,9 @@ internal sealed class ClusterGuard(
     // The hosts can change during a confirmation prompt, so an older inspection is repeated when they are locked.
     private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
 
+    private static readonly TimeSpan RestartTimeout = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(500);
+
     private readonly ConcurrentDictionary<string, EtcdHostException> _foreign = new(StringComparer.Ordinal);
     private readonly ClusterFactsReader _reader = new(topology, stagingPath, hosts, etcd, clock)
     {
@@ -168,10 +171,40 @@ internal sealed class ClusterGuard(
     private bool HasRecord(HostFacts host)
         => host.Records.Any(r => r.ClusterId == host.ClusterId && r.Uid == Facts.Identity.Uid && r.Revision > 0 && !r.Timeline.IsOpen);
 
+    private async Task<bool> IsAnyRestartingAsync(CancellationToken cancellationToken)
+    {
+        bool rollsMembers = request.Operation is ClusterOperation.Install or ClusterOperation.Upgrade or ClusterOperation.RotateCa;
+        if (!rollsMembers || Facts.RunningClusterId is null)
+        {
+            return false;
+        }
+
+        foreach (HostFacts host in Facts.Members.Where(host => !Facts.IsHealthy(host.Member)))
+        {
+            if (host.Etcd is { IsKubeletRunning: true, Manifest: not null, NextStart: not null })
+            {
+                HostSession session = await hosts.OpenAsync(host.Member, cancellationToken);
+                if (await session.QueryAsync(KubeletDelay.IsStartingQuery, cancellationToken))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
     private async Task CheckAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         FactParts parts = request.RollsBack ? FactParts.Hosts | FactParts.UidKeys : FactParts.Hosts;
         Facts = await _reader.ReadAsync(members, parts, cancellationToken);
+
+        // An interrupted command can leave a member between its old and its new pod. The next run must not take it for a failed one.
+        Poll poll = new(clock, RestartTimeout, RestartPause);
+        while (await IsAnyRestartingAsync(cancellationToken) && await poll.NextAsync(cancellationToken))
+        {
+            Facts = await _reader.ReadAsync(members, parts, cancellationToken);
+        }
 
         // A new cluster can reach its first quorum during the inspection. Its members would then appear to have lost their data.
         bool mayHaveJustFormed = Facts.Topology.ClusterId is null && Facts.IsBootstrapped && Facts.WithoutData.Any();

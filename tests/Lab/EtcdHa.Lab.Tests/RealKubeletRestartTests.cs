@@ -56,6 +56,20 @@ public sealed class RealKubeletRestartTests
     }
 
     [LabFact]
+    public void An_upgrade_that_is_killed_before_the_restart_of_the_kubelet_is_finished_by_the_next_run()
+    {
+        using var lab = RealLab.Start();
+        Parallel.ForEach(Hosts, host => host.Root("/usr/lib/etcdha-lab/import-images etcd/3.5.16-0"));
+        using var interrupter = new Interrupter(Hosts) { Folder = OperatorFolder.Build(lab.Folder, imageTag: "3.5.16-0") };
+        interrupter.KillAt = line => line.Text.Contains("waiting for etcd", StringComparison.Ordinal);
+
+        interrupter.Interrupt("Update-EtcdCluster -EtcdVersion 3.5.30", beforeRun: () => { });
+
+        IEnumerable<EtcdEndpointHealth> health = interrupter.Folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>();
+        Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], health.Select(row => row.Version));
+    }
+
+    [LabFact]
     public void A_kubelet_whose_configuration_is_broken_on_disk_is_not_restarted_and_its_member_comes_back()
     {
         using var lab = RealLab.Start();

@@ -20,6 +20,8 @@ internal sealed class KubeletDelay(EtcdTopology topology, ClusterHosts hosts, Op
             sed -n 's/.*[Bb]ack-off \([0-9hms]*\) restarting failed container=etcd pod=.*/back-off|\1/p' | tail -n 1
         """;
 
+    private const string ManifestFolder = EtcdTopology.DefaultManifestDirectory;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RestartTimeout = TimeSpan.FromSeconds(60);
@@ -29,6 +31,11 @@ internal sealed class KubeletDelay(EtcdTopology topology, ClusterHosts hosts, Op
 
     /// <summary>The latest delay that the kubelet logged for etcd, such as <c>5m0s</c>; empty if there is none.</summary>
     public static HostQuery<string> Query { get; } = new(Script, answer => answer.Value("back-off") ?? "");
+
+    /// <summary>Whether the kubelet is still busy with a manifest that has just changed.</summary>
+    public static HostQuery<bool> IsStartingQuery { get; } = new(
+        $"{ShellScript.Load("kubelet-restart.sh")}\nif is_starting_pod {ManifestFolder}; then echo 'starting|'; fi\n",
+        answer => answer.Value("starting") is not null);
 
     /// <summary>Begins a new attempt to start the member, which allows one more restart of the kubelet.</summary>
     public void Reset(EtcdMember member) => _checkedAt.TryRemove(member.Name, out _);
@@ -62,9 +69,8 @@ internal sealed class KubeletDelay(EtcdTopology topology, ClusterHosts hosts, Op
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
             log.Verbose($"{member}: etcd has exited. Restarting the kubelet if that is safe, so that it starts the new pod at once.");
-            string folder = PosixShell.Quote(EtcdTopology.DefaultManifestDirectory);
-            string restart = $"if knows_start && ! has_begun_pod {folder}; then restart_unless_changed; fi";
-            await RestartAsync(session, member, restart, log, cancellationToken);
+            const string Restart = $"if knows_start && ! has_begun_pod {ManifestFolder}; then restart_unless_changed; fi";
+            await RestartAsync(session, member, Restart, log, cancellationToken);
         }
         catch (EtcdHaException e)
         {

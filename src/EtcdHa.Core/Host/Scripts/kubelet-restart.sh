@@ -2,6 +2,7 @@
 # "restart_unless_changed" restarts the kubelet, unless something that it needs for its start has changed. It then prints "kept|REASON".
 # "knows_start" tests whether systemd has recorded when the kubelet started. Without that, no change can be found.
 # "has_begun_pod FOLDER" tests whether the kubelet has begun to start a pod since the last change in its manifest folder.
+# "is_starting_pod FOLDER" tests whether that change is recent, and the kubelet has yet to begin the pod, or has only just begun it.
 # The unit's properties can be secret, and are not printed.
 
 set -f
@@ -26,7 +27,13 @@ done
 
 knows_start() { [ -n "$arguments" ] && [ -L "$started" ]; }
 
-has_begun_pod() { [ -n "$(find "$root/pods" -mindepth 1 -maxdepth 1 -newer "$1" 2>/dev/null)" ]; }
+begun_pods() { find "$root/pods" -mindepth 1 -maxdepth 1 -newer "$1" 2>/dev/null || :; }
+has_begun_pod() { [ -n "$(begun_pods "$1")" ]; }
+age_of() { echo $(($(date +%s) - $(stat -c %Y -- "$1"))); }
+is_starting_pod() {
+    [ -d "$root/pods" ] && [ "$(age_of "$1")" -lt 40 ] || return 1
+    for pod in $(begun_pods "$1"); do [ "$(age_of "$pod")" -lt 5 ] || return 1; done
+}
 
 # Adds the unit's files to $required, and the text from which systemd takes the kubelet's arguments to $sources.
 list_unit_files() {
