@@ -82,7 +82,12 @@ internal sealed record EtcdProcess(
     }
 
     /// <summary>Also compares the start time and the container, because process IDs are reused.</summary>
-    public bool IsSame(EtcdProcess other) => (Id, StartedAt, Container) == (other.Id, other.StartedAt, other.Container);
+    public bool IsSame(EtcdProcess other)
+    {
+        // The container is unknown if the process exits while it is being read.
+        bool isInOtherContainer = Container.Length > 0 && other.Container.Length > 0 && Container != other.Container;
+        return Id == other.Id && StartedAt == other.StartedAt && !isInOtherContainer;
+    }
 
     /// <summary>Returns a description such as <c>infra0 (process 4711, container 0123456789ab, data in /var/lib/etcd)</c>.</summary>
     public override string ToString()

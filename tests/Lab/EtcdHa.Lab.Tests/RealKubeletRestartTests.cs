@@ -95,7 +95,12 @@ public sealed class RealKubeletRestartTests
     {
         using var lab = RealLab.Start(version);
         Parallel.ForEach(Hosts, host => host.Root($"/usr/lib/etcdha-lab/import-images etcd/{imageTag}"));
-        using var folder = OperatorFolder.Create(lab.Folder, imageTag: imageTag, kubernetesVersion: $"v{version}", keyAlgorithm: "RSA-2048");
+        using var folder = OperatorFolder.Empty(lab.Folder);
+        folder.Succeed($"""
+            New-EtcdTopology {string.Join(", ", Hosts.Select(host => $"{host}={host.Address}"))} -KubernetesVersion v{version} `
+                -ImageTag {imageTag} -SshUser ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile $env:ETCDHA_LAB_KNOWN_HOSTS |
+                Export-EtcdTopology ./etcd.yaml
+            """);
         folder.Succeed(OperatorFolder.GuideSteps);
         Assert.All(Hosts, host => Assert.Contains("cluster-state=existing", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, folder.Staging);
@@ -117,7 +122,7 @@ public sealed class RealKubeletRestartTests
 
     private static void SetFlag(OperatorFolder folder, int value)
     {
-        IEnumerable<string> others = File.ReadAllLines(folder.TopologyFile).Where(line => !line.Contains("max-wals", StringComparison.Ordinal));
+        string[] others = [.. File.ReadLines(folder.TopologyFile).Where(line => !line.Contains("max-wals", StringComparison.Ordinal))];
         File.WriteAllLines(folder.TopologyFile, [.. others, $"extraArgs: {{max-wals: '1{value}'}}"]);
     }
 

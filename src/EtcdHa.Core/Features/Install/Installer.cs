@@ -285,7 +285,12 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
             bool isFirst = _visited.TryAdd(member.Name, true);
             bool isCurrent = session.IsLocked || context.Clock.GetElapsedTime(_planned.ObservedAt) < InspectionMaxAge;
             var steps = new PlannedSteps(_planned.StepsOn(member), session.HostName, context.Events.Verbose, () => HasChangedHost = true);
-            IChangeHook hook = RecordsInstallation ? new InstallationRecordHook(session, steps, () => HasRecordedInstallation = true) : steps;
+            IChangeHook hook = steps;
+            if (RecordsInstallation)
+            {
+                hook = new InstallationRecordHook(session, steps, () => HasRecordedInstallation = true);
+            }
+
             var tools = new ChangeTools(context.Log, new QuorumGuardHook(guard, session, target, hook))
             {
                 KubeletTimeout = context.Settings.KubeletTimeout,

@@ -30,8 +30,10 @@ public sealed class BootstrapEndTests(OwnClusters clusters)
         Hosts[0].Ctl("ctl put kept survivor");
         Hosts[0].Root($"mv {Manifest} /var/tmp; while pgrep -x etcd; do sleep 0.1; done");
         LoseData(Hosts[1], Hosts[2]);
-        Assert.All(Hosts.Skip(1), host => host.Root(
-            "until grep -qs 'cannot fetch cluster info' /var/log/pods/*/etcd/*.log; do sleep 0.2; done; [ ! -e /var/lib/etcd/member/wal ]"));
+        Assert.All(Hosts.Skip(1), host => host.Root("""
+            until grep -qs 'cannot fetch cluster info' /var/log/pods/*/etcd/*.log; do sleep 0.2; done
+            [ ! -e /var/lib/etcd/member/wal ]
+            """));
         Hosts[0].Root($"mv /var/tmp/etcd.yaml {Manifest}");
 
         Assert.Equal([false], folder.Run("T | Test-EtcdClusterHealth -Quiet").As<bool>());
