@@ -69,12 +69,15 @@ public sealed class RealKubeletRestartTests
         Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], health.Select(row => row.Version));
     }
 
-    [LabFact]
-    public void A_kubelet_whose_configuration_is_broken_on_disk_is_not_restarted_and_its_member_comes_back()
+    [LabTheory]
+    [InlineData("echo 'broken: [' >> /etc/kubernetes/kubelet-etcd.yaml")]
+    [InlineData(": > /var/lib/kubelet/pki/kubelet.key")]
+    [InlineData("echo garbage > /var/lib/kubelet/cpu_manager_state")]
+    public void A_kubelet_whose_files_are_broken_on_disk_is_not_restarted_and_its_member_comes_back(string damage)
     {
         using var lab = RealLab.Start();
         using var folder = OperatorFolder.Build(lab.Folder);
-        Hosts[1].Root("echo 'broken: [' >> /etc/kubernetes/kubelet-etcd.yaml");
+        Hosts[1].Root(damage);
         string[] before = Kubelets();
 
         // Install-EtcdCluster would repair the kubelet's configuration. The restarts run into the crash back-off.
@@ -107,6 +110,7 @@ public sealed class RealKubeletRestartTests
 
         ChangeFlag(folder, 1);
 
+        // Unlike later ones, the kubelet 1.17 starts the new pod before the old one has stopped, so a host can have two processes.
         Assert.True(watch.Seen() is { MinHealthy: >= 2, FailedWrites: 0 }, watch.Seen().ToString());
         TestContext.Current.TestOutputHelper?.WriteLine(watch.Seen().ToString());
     }
@@ -116,7 +120,7 @@ public sealed class RealKubeletRestartTests
     private static void ChangeFlag(OperatorFolder folder, int value)
     {
         SetFlag(folder, value);
-        folder.Succeed($"T | {Apply}");
+        folder.Succeed("T | Install-EtcdCluster");
         RequireFlag(value);
     }
 

@@ -6,6 +6,8 @@
 read -r id < /proc/sys/kernel/random/uuid
 writable() {
     place=$(nearest "$1")
+    # A probe among the kubelet's drop-ins would look like a change to them, and the kubelet could no longer be restarted to save time.
+    case $place in */kubelet.service.d) if env test -w "$place"; then place=${place%/*}; fi ;; esac
     if [ "$as $place" != "${tried-}" ]; then
         probe=$place/.etcdha.$id tried="$as $place"
         try='mkdir -- "$1" || exit; printf x > "$1/probe"; code=$?; rm -rf -- "$1"; exit "$code"'

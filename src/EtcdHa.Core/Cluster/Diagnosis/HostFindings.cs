@@ -87,8 +87,9 @@ internal static class HostFindings
             bool isInstalled = hosts.Any(host => host.HasInstallationRun || host.Recorded(OperationKind.Installation) is not null);
             bool isUnintended = isInstalled && !facts.Topology.KeepBootstrap;
             string names = Proposals.Names(hosts.Select(host => host.Member));
+            string choice = facts.Topology.KeepBootstrap ? ", because the topology has keepBootstrap" : "";
             yield return new Finding(
-                BootstrapEnabled, isUnintended ? Warning : Info, null, $"initial-cluster-state is still 'new' on {names}",
+                BootstrapEnabled, isUnintended ? Warning : Info, null, $"initial-cluster-state is still 'new' on {names}{choice}",
                 facts.Commands.DisableBootstrap());
         }
     }

@@ -43,7 +43,8 @@ internal static class HealthAgreement
         return clusters.Length > 1 ? $"the members have different cluster IDs: {string.Join("; ", clusters)}" : null;
     }
 
-    private static async Task<string?> DescribeDataAsync(
+    /// <summary>Says which of the healthy members have different data; null if no difference is found.</summary>
+    public static async Task<string?> DescribeDataAsync(
         IEtcdClusterClient etcd, IReadOnlyList<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
     {
         EtcdEndpointHealth[] voters = [.. rows.Where(row => row.Healthy && row.HasQuorum == true)];

@@ -103,6 +103,7 @@ internal sealed class QuorumGuard(
     /// unhealthy.</param>
     /// <param name="leavesHealthy">Whether a member that has become healthy by itself needs no change.</param>
     /// <exception cref="EtcdLockException">Another command has locked one of the hosts; nothing was changed.</exception>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>; no member was changed.</exception>
     public async Task RollAsync(
         IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt, Action<EtcdMember, Exception> failed,
         Action<EtcdMember, EtcdMember> skipped, CancellationToken cancellationToken, bool areCutOff = false,
@@ -111,6 +112,14 @@ internal sealed class QuorumGuard(
         await LockAsync(members, cancellationToken);
         ClusterView view = await SettleAsync(members, cancellationToken);
         List<EtcdMember> left = [.. members.Where(member => !leavesHealthy || !view.IsHealthy(member))];
+
+        // A restarted member may fail etcd's corruption check, or get a snapshot of the other side's data.
+        bool restartsHealthy = step == EtcdQuorumAction.Restart && left.Any(view.IsHealthy);
+        if (restartsHealthy && await HealthAgreement.DescribeDataAsync(health, view.Answers, cancellationToken) is { } difference)
+        {
+            throw new EtcdClusterException(EtcdError.DataInconsistent, topology, difference) { Subject = topology };
+        }
+
         ParallelRestarts? parallel = null;
         if (IsLost(view) || (areCutOff && view.Quorum.Healthy == 0))
         {

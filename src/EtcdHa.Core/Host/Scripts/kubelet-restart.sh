@@ -15,10 +15,11 @@ arguments=$({ tr '\000=' '  ' < "/proc/$pid/cmdline"; } 2>/dev/null) || argument
 # systemd creates this link when it starts the unit. Its time is from the same clock as that of the files, and as precise.
 started=/run/systemd/units/invocation:kubelet.service
 
-root=/var/lib/kubelet config='' required=$(readlink "/proc/$pid/exe" 2>/dev/null || :) previous=
+root=/var/lib/kubelet certificates=/var/lib/kubelet/pki config='' required=$(readlink "/proc/$pid/exe" 2>/dev/null || :) previous=
 for word in $arguments; do
     case $previous in
         --root-dir) root=$word ;;
+        --cert-dir) certificates=$word ;;
         --config) config=$word required="$required $word" ;;
         --config-dir | --*-file | --*-config) required="$required $word" ;;
     esac
@@ -66,6 +67,14 @@ links_to() {
     done
 }
 
+# The kubelet exits at its start if one of these files is damaged. It writes them itself before it opens the socket for device plugins
+# (pkg/kubelet/cm/container_manager_linux.go, Start).
+changed_state() {
+    written=/var/lib/kubelet/device-plugins/kubelet.sock
+    [ -e "$written" ] || written=$started
+    find "$certificates" "$root/cpu_manager_state" "$root/memory_manager_state" "$root/dra_manager_state" -cnewer "$written" 2>/dev/null || :
+}
+
 print_change() {
     knows_start || return 0
     case $unit in *NeedDaemonReload=no*) ;; *) echo 'systemd has not loaded its current unit'; return ;; esac
@@ -81,6 +90,7 @@ print_change() {
     # Unlike the modification time, the change time cannot be set by a package manager or by cp -p.
     # shellcheck disable=SC2046
     changed=$(find $links $(readlink -f -- $required) -cnewer "$started" 2>/dev/null) || { echo 'its files cannot be checked'; return; }
+    changed="$changed $(changed_state)"
     for file in $changed; do echo "$file has changed since its start"; return; done
 
     # A deleted folder of drop-ins, or a deleted optional environment file, leaves no time to compare.

@@ -55,6 +55,8 @@ public sealed class KubeletRestartScriptTests(EmptyHosts empty) : IClassFixture<
     [InlineData("rm ca.crt", "ca.crt is missing")]
     [InlineData("cp -p kubelet new; mv new kubelet", "kubelet/kubelet has changed")]
     [InlineData("echo EXTRA=--unknown >> environment", "environment has changed")]
+    [InlineData("mkdir -p /var/lib/kubelet/pki; : > /var/lib/kubelet/pki/kubelet.key", "kubelet/pki has changed")]
+    [InlineData("echo garbage > /var/lib/kubelet/cpu_manager_state", "cpu_manager_state has changed")]
     [InlineData("rm environment", "no longer has all of its arguments")]
     [InlineData($"echo '[Service]' > {DropIns}/40-new.conf", "has not loaded")]
     [InlineData($"echo '#' >> {DropIns}/30-proxy.conf; systemctl daemon-reload", "30-proxy.conf has changed")]
@@ -68,12 +70,25 @@ public sealed class KubeletRestartScriptTests(EmptyHosts empty) : IClassFixture<
         Assert.False(isRestarted);
     }
 
-    private (string Output, bool IsRestarted) RestartAfter(string change)
+    [LabFact]
+    [Integration]
+    public void The_preflight_does_not_count_as_a_change()
+    {
+        using var folder = OperatorFolder.Create(empty.Staging, $"{Host}={Host.Address}");
+
+        (string output, bool isRestarted) =
+            RestartAfter(":", () => Assert.NotEmpty(folder.Run("T | Test-EtcdHost -Detailed -SkipDiskLatency").Output));
+
+        Assert.Equal("", output);
+        Assert.True(isRestarted);
+    }
+
+    private static (string Output, bool IsRestarted) RestartAfter(string change, Action? command = null)
     {
         const string Process = "systemctl show -p MainPID kubelet";
-        Assert.NotEmpty(empty.Staging);
         string script = File.ReadAllText($"{BuiltModule.Root}/src/EtcdHa.Core/Host/Scripts/kubelet-restart.sh");
         string before = Host.Root($"{Start}\n{change}\n{Process}");
+        command?.Invoke();
         string output = Host.Root($"set -eu\n{script}\nrestart_unless_changed");
         return (output, Host.Root(Process) != before);
     }

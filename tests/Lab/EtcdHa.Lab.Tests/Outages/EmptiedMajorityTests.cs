@@ -141,6 +141,10 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
         Assert.Equal([false], folder.Run("T | Test-EtcdClusterHealth -Quiet").As<bool>());
         Assert.Equal("MemberDataDisputed", folder.ErrorOf("T | Repair-EtcdMember -Member infra0"));
         Assert.Equal("MemberDataDisputed", folder.ErrorOf("T | Remove-EtcdMember -Member infra0"));
+
+        string[] processes = [.. _hosts.Select(host => host.Processes())];
+        Assert.NotEqual("", folder.ErrorOf("T | Install-EtcdCluster -DisableBootstrap -SkipPreflight -HealthTimeout 10"));
+        Assert.Equal(processes, _hosts.Select(host => host.Processes()));
     }
 
     private void Answer(OperatorFolder folder, string wanted)
