@@ -11,12 +11,18 @@ internal static class HostRuns
     /// <summary>The run that holds the host's lock; null if the host is not locked.</summary>
     public static HostQuery<EtcdRunJournal?> Holder { get; } = new(HostLockScript.ReadHolder, RunJournalReader.Holder);
 
-    /// <summary>Whether the journal has a run that installs members. It keeps only the last 20 runs.</summary>
+    /// <summary>
+    /// Whether the journal, which keeps the last 20 runs, shows that EtcdHa has installed the member. Install-EtcdCluster also runs on
+    /// clusters that were built by hand, but records only a first installation as an operation.
+    /// </summary>
     public static HostQuery<bool> HasInstallation { get; } = new(
-        """
+        $$"""
         for file in /var/lib/etcdha/runs/*; do
             value_after "$file" 'command|' || continue
-            case $value in Install-EtcdStaticPod | Install-EtcdCluster) echo 'installed|'; break ;; esac
+            case $value in
+                Install-EtcdStaticPod) echo 'installed|' ;;
+                Install-EtcdCluster) if mentions "$file" '|{{OperationRecord.BeginStep}}'; then echo 'installed|'; fi ;;
+            esac
         done
         """.ReplaceLineEndings("\n"),
         answer => answer.Value("installed") is not null);

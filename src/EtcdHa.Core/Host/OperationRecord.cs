@@ -31,6 +31,9 @@ internal partial record OperationRecord([property: JsonIgnore] OperationKind Kin
 {
     public const string Folder = "/var/lib/etcdha/unfinished";
 
+    /// <summary>The name of the step in a host's journal. <see cref="HostRuns.HasInstallation"/> reads it from stored journals.</summary>
+    public const string BeginStep = "record the start of the operation";
+
     // No version names a kind with other characters than these, so a file such as Upgrade.tmp or Upgrade~ is a temporary one.
     public static HostQuery<IReadOnlyList<OperationRecord>> Query { get; } = new(
         $$"""
@@ -83,7 +86,7 @@ internal partial record OperationRecord([property: JsonIgnore] OperationKind Kin
 
     /// <summary>Writes the record on every connected host. The caller must hold the hosts' locks.</summary>
     public Task BeginAsync(ClusterHosts hosts, CancellationToken cancellationToken)
-        => hosts.ChangeConnectedAsync("record the start of the operation", BeginScript(), cancellationToken);
+        => hosts.ChangeConnectedAsync(BeginStep, BeginScript(), cancellationToken);
 
     public string BeginScript() => $"""
         mkdir -p {Folder}

@@ -13,7 +13,7 @@ internal sealed class InstallationRecordHook(HostSession session, IChangeHook in
         if (changes.Any(change => change.Path == MemberItems.ManifestPath))
         {
             string script = new OperationRecord(OperationKind.Installation).BeginScript();
-            (await session.ChangeAsync("record the start of the operation", script, RemoteScript.DefaultTimeout, cancellationToken))
+            (await session.ChangeAsync(OperationRecord.BeginStep, script, RemoteScript.DefaultTimeout, cancellationToken))
                 .ThrowIfNotWritten();
             recorded();
         }

@@ -738,6 +738,20 @@ public sealed class FindingTests
         Assert.Contains(status.Notes, note => note.EndsWith("-DisableBootstrap", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(false, EtcdClusterState.Degraded)]
+    [InlineData(true, EtcdClusterState.Ok)]
+    public void An_installed_cluster_that_can_bootstrap_is_degraded_unless_the_topology_wants_that(bool keeps, EtcdClusterState state)
+    {
+        ClusterFacts facts = Healthy with
+        {
+            Topology = Healthy.Topology with { KeepBootstrap = keeps },
+            Hosts = [.. Healthy.Hosts.Select(host => host with { HasInstallationRun = true })],
+        };
+
+        Assert.Equal(state, ClusterStatus.Of(facts).State);
+    }
+
     private static EtcdFinding Problem(ClusterFacts facts, EtcdClusterState expected)
     {
         EtcdClusterStatus status = ClusterStatus.Of(facts);

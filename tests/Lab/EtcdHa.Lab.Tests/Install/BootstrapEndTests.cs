@@ -148,11 +148,13 @@ public sealed class BootstrapEndTests(OwnClusters clusters)
         RequireFinished(folder);
     }
 
-    [LabFact]
-    public void An_installed_cluster_that_can_bootstrap_is_degraded_until_the_advised_command_has_run()
+    [LabTheory]
+    [InlineData(OperatorFolder.GuideSteps)]
+    [InlineData("T | Install-EtcdCluster -SkipPreflight")]
+    public void An_installed_cluster_that_can_bootstrap_is_degraded_until_the_advised_command_has_run(string installation)
     {
         using OperatorFolder folder = Create();
-        folder.Succeed(OperatorFolder.GuideSteps);
+        folder.Succeed(installation);
         WhileStopped(Hosts, "sed -i s/state=existing/state=new/ /var/tmp/etcd.yaml");
         folder.Succeed("T | Test-EtcdClusterHealth -Wait");
 
