@@ -8,6 +8,7 @@
 #   run        the number of restarts
 #   processes  one line per container: its process ID and its container ID
 #   starting   the pod's uid, while its containers are being started
+#   errors     what podman wrote to standard error at the last start
 
 declare -A text=()   # file → its content at the last read
 declare -A fault=()  # file → why it is not a valid pod; empty if it is valid
@@ -210,7 +211,7 @@ start_pod() { # POD RESTARTS
 }
 
 start_containers() { # POD
-    local folder=$STATE/pods/$1 file=${wanted[$1]} errors reason=RunContainerError
+    local folder=$STATE/pods/$1 file=${wanted[$1]} reason=RunContainerError
     keep_logs "$1"
     # podman would restart a container at once and forever, so restarts are left to this script. podman passes a probe's URL to a shell, so
     # each & in the URL is escaped.
@@ -218,8 +219,8 @@ start_containers() { # POD
     echo "${uid[$file]}" >"$folder/starting"
     awk '$1 == "image:" { print $2 }' "$folder/play.yaml" | xargs -r -n 1 /usr/lib/etcdha-lab/images-of-runtime pull >/dev/null ||
         reason=ErrImagePull
-    errors=$(in_scope flock --close "$folder/starting" podman kube play --replace "$folder/play.yaml" 2>&1 >/dev/null) ||
-        log_start_error "$1" "$reason" "$(tail -n 1 <<<"$errors")"
+    in_scope flock --close "$folder/starting" podman kube play --replace "$folder/play.yaml" >/dev/null 2>"$folder/errors" ||
+        log_start_error "$1" "$reason" "$(tail -n 1 "$folder/errors")"
 }
 
 end_pod() { # POD
@@ -228,8 +229,8 @@ end_pod() { # POD
     # signal to this script's process group.
     while read -r process _; do [ "$process" = 0 ] || kill -TERM "$process" 2>/dev/null; done <"$STATE/pods/$1/processes"
     log I kubelet.go:2462 "\"SyncLoop REMOVE\" source=\"file\" pods=[\"${1%%_*}/${1#*_}-$node\"]"
-    # A real runtime finishes a removal although the kubelet is restarted.
-    in_scope podman pod rm --force --time "$grace" "${1#*_}" >/dev/null 2>&1
+    # A real runtime finishes a removal although the kubelet is restarted. The lock makes the next kubelet wait for that.
+    in_scope flock --close "$STATE/pods/$1/uid" podman pod rm --force --time "$grace" "${1#*_}" >/dev/null 2>&1
     read -r id <"$STATE/pods/$1/uid"
     rm -rf "${STATE:?}/pods/$1" "/var/lib/kubelet/pods/${id:?}" /var/log/pods/"${1%%_*}_${1#*_}-${node}"_*
     forget_logs
