@@ -110,8 +110,9 @@ internal sealed class BootstrapEnd(ClusterContext context, PlanRequest request)
 
     private async Task DisableAsync(ClusterContext cluster, bool hasClients, bool isConfirmed, CancellationToken cancellationToken)
     {
-        Dictionary<string, KeptManifest> manifests = await ReadManifestsAsync(cluster, cancellationToken);
-        EtcdMember[] members = [.. cluster.Topology.Members.Where(member => manifests.ContainsKey(member.Name))];
+        EtcdMember[] candidates = Restarting;
+        bool[] isPending = await Task.WhenAll(candidates.Select(IsPendingAsync));
+        EtcdMember[] members = [.. candidates.Where((_, i) => isPending[i])];
         if (members.Length == 0)
         {
             return;
@@ -131,42 +132,38 @@ internal sealed class BootstrapEnd(ClusterContext context, PlanRequest request)
         };
         var failures = new HostFailures(restarting.Events);
         QuorumGuard guard = restarting.NewQuorumGuard();
-        PlanRequest edit = request with { Topology = cluster.Topology, Kept = manifests };
 
         // Members that restart together would wait for each other in InitialCorruptCheck, which takes longer than one after another.
         await restarting.With(failures.Events).RollAsync(guard, members, RestartAsync, cancellationToken);
         failures.ThrowIfAny();
 
+        async Task<bool> IsPendingAsync(EtcdMember member)
+        {
+            EtcdPod pod = EtcdPod.Parse(await ReadManifestAsync(member, cancellationToken))!;
+            return pod.Settings.GetValueOrDefault(InitialClusterState.Flag) != InitialClusterState.Existing;
+        }
+
+        // kubeadm or the operator may have written the manifest, even while the earlier members restarted, so only the flag changes.
         async Task RestartAsync(EtcdMember member, CancellationToken token)
         {
             cluster.Events.Progress(member, "Disabling bootstrapping");
             HostSession session = await cluster.Hosts.OpenAsync(member, token);
-            MemberTarget target = edit.Target(member, session);
+            KeptManifest kept = new(await ReadManifestAsync(member, token), ManifestChange.Bootstrap);
+            MemberTarget target = (request with { Topology = cluster.Topology }).Target(member, session) with { Kept = kept };
             var tools = new ChangeTools(restarting.Log, new QuorumGuardHook(guard, session, target));
             await StaticPodInstaller.InstallAsync(session, target, expected: null, EtcdManifestGenerator.Native, tools, token);
         }
     }
 
-    // Returns the manifests that must change, by member name. kubeadm or the operator may have written them, so only the flag changes.
-    private async Task<Dictionary<string, KeptManifest>> ReadManifestsAsync(ClusterContext cluster, CancellationToken cancellationToken)
+    private async Task<string> ReadManifestAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        EtcdMember[] members = Restarting;
-        string?[] texts = await Task.WhenAll(members.Select(async member
-            => await (await cluster.Hosts.OpenAsync(member, cancellationToken)).QueryAsync(HostEtcd.ManifestQuery, cancellationToken)));
-        Dictionary<string, KeptManifest> manifests = [];
-        foreach ((EtcdMember member, string? text) in members.Zip(texts))
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+        string? text = await session.QueryAsync(HostEtcd.ManifestQuery, cancellationToken);
+        if (text is null || EtcdPod.Parse(text) is null)
         {
-            if (text is null || EtcdPod.Parse(text) is not { } pod)
-            {
-                throw MemberRestart.NotInstalled(await cluster.Hosts.OpenAsync(member, cancellationToken), member);
-            }
-
-            if (pod.Settings.GetValueOrDefault(InitialClusterState.Flag) != InitialClusterState.Existing)
-            {
-                manifests[member.Name] = new(text, ManifestChange.Bootstrap);
-            }
+            throw MemberRestart.NotInstalled(session, member);
         }
 
-        return manifests;
+        return text;
     }
 }

@@ -99,6 +99,30 @@ public sealed class BootstrapEndTests(OwnClusters clusters)
     }
 
     [LabFact]
+    [RealStabilityPeriod]
+    public async Task A_manifest_that_is_edited_while_another_member_restarts_keeps_the_edit()
+    {
+        const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
+        using OperatorFolder folder = Create();
+        folder.Succeed($"{Prepare}; T | Install-EtcdStaticPod -Member infra0, infra1 | Test-EtcdClusterHealth -Wait");
+        Hosts[0].Ctl("ctl put client write");
+
+        Task installation = Task.Run(() => folder.Succeed("T | Install-EtcdStaticPod -Member infra2"));
+        LabHost[] waiting = [Hosts[0], Hosts[1]];
+        while (waiting.Length == 2 && !installation.IsCompleted)
+        {
+            waiting = [.. waiting.Where(host => host.Root($"cat {Manifest}").Contains("state=new", StringComparison.Ordinal))];
+        }
+
+        LabHost edited = Assert.Single(waiting);
+        edited.Root($"echo '# edited by hand' >> {Manifest}");
+        await installation;
+
+        Assert.Contains("# edited by hand", edited.Root($"cat {Manifest}"), StringComparison.Ordinal);
+        RequireFinished(folder);
+    }
+
+    [LabFact]
     public void A_cluster_that_does_not_become_healthy_is_an_error_with_the_cause_and_a_second_run_finishes()
     {
         using OperatorFolder folder = Create();
