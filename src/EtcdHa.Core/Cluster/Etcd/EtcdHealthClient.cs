@@ -7,7 +7,7 @@ using Grpc.Core;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>Calls etcd members over gRPC with mutual TLS. The client keeps no state between calls and is thread-safe.</summary>
+/// <summary>Calls etcd members over gRPC with mutual TLS. The client is thread-safe.</summary>
 /// <param name="clock">The clock for the command timeout; null for the system clock.</param>
 internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealthClient
 {
@@ -21,6 +21,9 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RefusalTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SnapshotIdleTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>Null to open a connection for each request.</summary>
+    public IdleConnections? Idle { get; init; }
 
     /// <summary>Checks whether a request has failed only because its time, or etcd's own, ran out.</summary>
     public static bool IsTimeout(EtcdClusterException error) => error.InnerException
@@ -38,9 +41,10 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         long start = Stopwatch.GetTimestamp();
         EtcdEndpointHealth row = new() { Endpoint = endpoint.ToString(), Healthy = false, Took = TimeSpan.Zero };
+        EtcdConnection? connection = null;
         try
         {
-            using EtcdConnection connection = await EtcdConnection.OpenAsync(endpoint, credentials, limit.Token);
+            connection = await EtcdConnection.OpenAsync(endpoint, credentials, limit.Token);
             row = row with { CertificateNotAfter = connection.CertificateNotAfter };
             (ReadOutcome outcome, (StatusResponse? status, string refusal))
                 = await ReadWithStatusAsync(endpoint, connection, start, timeout, limit.Token);
@@ -99,6 +103,10 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                 IsClientRefused = error.IsClientRefused,
                 IsServerRejected = error.IsServerRejected,
             };
+        }
+        finally
+        {
+            Release(endpoint, credentials, connection);
         }
     }
 
@@ -190,11 +198,12 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         string reason;
         Exception cause;
+        EtcdConnection? connection = null;
         try
         {
             using var opening = CancellationTokenSource.CreateLinkedTokenSource(limit.Token);
             opening.CancelAfter(idleTimeout ?? Timeout.InfiniteTimeSpan);
-            using EtcdConnection connection = await EtcdConnection.OpenAsync(endpoint, credentials, opening.Token);
+            connection = Idle?.Take(endpoint, credentials) ?? await EtcdConnection.OpenAsync(endpoint, credentials, opening.Token);
             return await query(connection, limit.Token);
         }
         catch (EtcdConnectionException error)
@@ -213,9 +222,26 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
             reason = refusal?.Message ?? Text(error);
             cause = error;
         }
+        finally
+        {
+            Release(endpoint, credentials, connection);
+        }
 
         cancellationToken.ThrowIfCancellationRequested();
         throw new EtcdClusterException(cause, errorId, endpoint, reason) { Subject = endpoint.ToString() };
+    }
+
+    // A tunnel ends with the path of its request.
+    private void Release(EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdConnection? connection)
+    {
+        if (Idle is not null && connection is not null && endpoint.Path?.From is null)
+        {
+            Idle.Keep(endpoint, credentials, connection);
+        }
+        else
+        {
+            connection?.Dispose();
+        }
     }
 
     private CancellationTokenSource Deadline(TimeSpan timeout, CancellationToken cancellation)

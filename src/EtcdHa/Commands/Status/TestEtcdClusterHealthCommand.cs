@@ -229,7 +229,8 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
             From = FromOf(members[0].Topology),
             Silent = connector.Ports,
         };
-        var probe = new HealthProbe(new EtcdHealthClient(), route);
+        using IdleConnections idle = new();
+        var probe = new HealthProbe(new EtcdHealthClient { Idle = idle }, route);
         Dictionary<string, EtcdClientCredentials> credentials = [];
         Dictionary<EtcdTopology, ClusterHosts> hosts = members.Select(work => work.Topology).Distinct()
             .ToDictionary(

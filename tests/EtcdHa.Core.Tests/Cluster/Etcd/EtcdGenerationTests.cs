@@ -43,6 +43,28 @@ public sealed class EtcdGenerationTests : IDisposable
     }
 
     [Fact]
+    public async Task Requests_use_the_idle_connection_of_the_last_check_and_each_check_opens_a_new_one()
+    {
+        await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object>
+        {
+            [ScriptedEtcd.Range] = new RangeResponse { Header = Header },
+            [ScriptedEtcd.MemberList] = new MemberListResponse { Header = Header },
+        });
+        using IdleConnections idle = new();
+        EtcdHealthClient client = new() { Idle = idle };
+        CancellationToken token = TestContext.Current.CancellationToken;
+
+        foreach (int checks in (int[])[1, 2])
+        {
+            await client.CheckAsync(etcd.Endpoint, _credentials, HangGuard.Limit, token);
+            await client.ListMembersAsync(etcd.Endpoint, _credentials, HangGuard.Limit, token);
+            await client.ListMembersAsync(etcd.Endpoint, _credentials, HangGuard.Limit, token);
+
+            Assert.Equal(checks, etcd.Connections);
+        }
+    }
+
+    [Fact]
     public async Task Etcd_3_6_reports_the_quota_and_storage_version_and_size_in_use()
     {
         var status = new StatusResponse
