@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Quorum;
@@ -29,6 +30,22 @@ internal static class HealthAgreement
         }
     }
 
+    /// <summary>
+    /// Refuses to restart a healthy member while the members' data differs. It may fail etcd's corruption check, or get a snapshot of the
+    /// other side's data.
+    /// </summary>
+    /// <param name="view">Null if the cluster was not observed.</param>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
+    public static async Task RequireRestartableAsync(
+        IEtcdClusterClient etcd, ClusterView? view, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        if (view is not null && members.Any(view.IsHealthy)
+            && await DescribeDataAsync(etcd, view.Answers, cancellationToken) is { } difference)
+        {
+            throw new EtcdClusterException(EtcdError.DataInconsistent, view.Quorum.Topology, difference) { Subject = view.Quorum.Topology };
+        }
+    }
+
     private static EtcdEndpointHealth Failed(EtcdEndpointHealth row, string error)
         => row with { Healthy = false, Error = error, Disagrees = true };
 
@@ -43,17 +60,12 @@ internal static class HealthAgreement
         return clusters.Length > 1 ? $"the members have different cluster IDs: {string.Join("; ", clusters)}" : null;
     }
 
-    /// <summary>Says which of the healthy members have different data; null if no difference is found.</summary>
-    public static async Task<string?> DescribeDataAsync(
+    // Says which of the healthy members have different data; null if no difference is found.
+    private static async Task<string?> DescribeDataAsync(
         IEtcdClusterClient etcd, IReadOnlyList<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
     {
         EtcdEndpointHealth[] voters = [.. rows.Where(row => row.Healthy && row.HasQuorum == true)];
-        if (voters.Length < 2)
-        {
-            return null;
-        }
-
-        if (voters.Any(row => row.DbSize > MaxAlwaysHashedBytes) && !await IsAnyBehindAsync(etcd, voters, cancellationToken))
+        if (voters.Length < 2 || !await MayDifferAsync(etcd, voters, cancellationToken))
         {
             return null;
         }
@@ -78,15 +90,32 @@ internal static class HealthAgreement
         return sides.Length > 1 ? DataComparison.Describe(sides) : null;
     }
 
-    // After a linearizable read, a member with the same data has at least every revision that another member has reported before.
-    private static async Task<bool> IsAnyBehindAsync(
+    // Rules a difference out with at most one hash for each member. Only DataComparison can show one.
+    private static async Task<bool> MayDifferAsync(
         IEtcdClusterClient etcd, EtcdEndpointHealth[] voters, CancellationToken cancellationToken)
     {
-        long? highest = voters.Max(row => row.Revision);
+        // After a linearizable read, a member with the same data has at least every revision that another member has reported before.
+        EtcdTopology topology = voters[0].Topology!;
+        long highest = voters.Max(row => row.Revision) ?? 0;
         EtcdMember[] lower = [.. voters.Where(row => row.Revision < highest).Select(row => row.Member!)];
-        IReadOnlyDictionary<EtcdMember, UidKey> reads =
-            await UidKey.ReadAllAsync(etcd, voters[0].Topology!, lower, _ => { }, cancellationToken);
-        return reads.Values.Any(read => read.Revision < highest);
+        IReadOnlyDictionary<EtcdMember, UidKey> reads = await UidKey.ReadAllAsync(etcd, topology, lower, _ => { }, cancellationToken);
+        bool isAnyBehind = reads.Values.Any(read => read.Revision < highest);
+        if (isAnyBehind || voters.Any(row => row.DbSize > MaxAlwaysHashedBytes))
+        {
+            return isAnyBehind;
+        }
+
+        try
+        {
+            EtcdDataHash[] hashes =
+                await Task.WhenAll(voters.Select(row => etcd.HashAsync(topology, row.Member!, highest, cancellationToken)));
+            return hashes.DistinctBy(hash => (hash.Hash, hash.CompactRevision)).Count() > 1;
+        }
+        catch (Exception e) when (e is EtcdClusterException or EtcdSshException)
+        {
+            // A member may have compacted the revision since.
+            return true;
+        }
     }
 
     private static EtcdQuorumMember EntryOf(EtcdEndpointHealth row)

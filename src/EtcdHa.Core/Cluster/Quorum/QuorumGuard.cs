@@ -113,11 +113,9 @@ internal sealed class QuorumGuard(
         ClusterView view = await SettleAsync(members, cancellationToken);
         List<EtcdMember> left = [.. members.Where(member => !leavesHealthy || !view.IsHealthy(member))];
 
-        // A restarted member may fail etcd's corruption check, or get a snapshot of the other side's data.
-        bool restartsHealthy = step == EtcdQuorumAction.Restart && left.Any(view.IsHealthy);
-        if (restartsHealthy && await HealthAgreement.DescribeDataAsync(health, view.Answers, cancellationToken) is { } difference)
+        if (step == EtcdQuorumAction.Restart)
         {
-            throw new EtcdClusterException(EtcdError.DataInconsistent, topology, difference) { Subject = topology };
+            await HealthAgreement.RequireRestartableAsync(health, view, left, cancellationToken);
         }
 
         ParallelRestarts? parallel = null;

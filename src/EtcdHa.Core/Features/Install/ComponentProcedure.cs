@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Staging;
 
@@ -76,8 +77,10 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
             ? CaKeyPlacement.Choose(request.Topology, request.StagingPath, Context.Guard!.Facts, Context.Events.Warning)
             : request.Topology;
         RunEvents events = Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) };
-        return await new InstallPlanner(Context.With(events)) { Only = component }
+        PlanningResult planned = await new InstallPlanner(Context.With(events)) { Only = component }
             .PlanAsync(request with { Topology = topology }, cancellationToken);
+        await HealthAgreement.RequireRestartableAsync(Context.Etcd, planned.View, planned.Rolling, cancellationToken);
+        return planned;
     }
 
     private void RecordCaKeyHost(string? host) => Topology =

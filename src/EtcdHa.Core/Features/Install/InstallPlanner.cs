@@ -16,6 +16,9 @@ namespace EtcdHa.Core.Features.Install;
 internal sealed record PlanningResult(
     PlanRequest Request, EtcdPlan Plan, StagedPlan Staged, IReadOnlyList<InstallFacts> Facts, long ObservedAt)
 {
+    /// <summary>The running cluster; null unless the plan restarts etcd.</summary>
+    public ClusterView? View { get; init; }
+
     /// <summary>Null if a host could not be inspected, or has failed a check.</summary>
     public EtcdPlan? CompletePlan => Plan.Hosts.Count == Request.Members.Count ? Plan : null;
 
@@ -129,7 +132,7 @@ internal sealed class InstallPlanner(ClusterContext context)
             context.Events.Warning(warning);
         }
 
-        return new(request, plan with { Warnings = warnings }, staged, allFacts, observedAt);
+        return new(request, plan with { Warnings = warnings }, staged, allFacts, observedAt) { View = view };
     }
 
     private HostAnswer? AnswerOf(HostSession session) => Inspected.FirstOrDefault(host => host.HostName == session.HostName)?.Answer;

@@ -64,6 +64,27 @@ public sealed class DataComparisonTests
         Assert.Equal([isHealthy, isHealthy, isHealthy], judged.Select(row => row.Healthy));
     }
 
+    [Fact]
+    public async Task The_health_check_hashes_equal_data_once_at_the_highest_revision()
+    {
+        List<long> revisions = [];
+        FakeHealth health = new()
+        {
+            Hash = (_, revision) =>
+            {
+                revisions.Add(revision);
+                return new(1, 0, 60);
+            },
+        };
+        EtcdTopology topology = View.Quorum.Topology;
+        EtcdEndpointHealth[] rows = [.. (await health.CheckAsync(topology, Token)).Select((row, i) => row with { Revision = 48 + i })];
+
+        IReadOnlyList<EtcdEndpointHealth> judged = await HealthAgreement.ApplyAsync(health, rows, HangGuard.Limit, Assert.Fail, Token);
+
+        Assert.All(judged, row => Assert.True(row.Healthy));
+        Assert.Equal([50, 50, 50], revisions);
+    }
+
     [Theory]
     [InlineData(50, true)]
     [InlineData(40, false)]

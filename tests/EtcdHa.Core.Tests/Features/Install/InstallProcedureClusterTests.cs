@@ -27,6 +27,20 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
+    public async Task A_plan_that_would_restart_members_with_different_data_is_refused_before_the_confirmation()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        EtcdPlan plan = await ChangedAsync(cluster);
+        var health = new FakeHealth { Hash = (member, _) => new(member.Name == "infra0" ? 1u : 2u, 0, 1) };
+
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
+            () => cluster.RunAsync(plan, health: health, atPrompt: () => Assert.Fail("The plan was offered.")));
+
+        Assert.Equal("DataInconsistent", error.ErrorId);
+        Assert.Empty(_placed);
+    }
+
+    [Fact]
     public async Task When_the_cluster_does_not_become_healthy_again_no_further_member_is_touched()
     {
         await using TestCluster cluster = await RunningAsync();
