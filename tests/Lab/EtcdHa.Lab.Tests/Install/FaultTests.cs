@@ -43,6 +43,9 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
         Replace(manifest.Replace("snapshot-count=10000", "snapshot-count=10001", StringComparison.Ordinal));
 
         Assert.True(observer.Seen() is { MinHealthy: 2, MinProcesses: 2, MaxOnOneHost: 1, FailedWrites: 0 }, observer.Seen().ToString());
+
+        // Other tests have restarted the original pod, so its back-off can last minutes at the real pace.
+        slow.Dispose();
         Replace(manifest);
     }
 

@@ -42,7 +42,7 @@ public sealed class SupportBundleTests(OwnClusters clusters)
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(folder.Path + "/a.zip"));
         Wording.Mentions(files["members/infra0/etcd.log"], "planted-key", "apply request took too long", "invalid auth token");
         Wording.Mentions(files["members/infra0/etcd.yaml"], "--name=infra0", "ETCD_SITE");
-        Wording.Mentions(files["members/infra0/journal.json"], "Install-EtcdStaticPod");
+        Wording.Mentions(files["members/infra0/journal.json"], "Copy-EtcdMemberFiles");
         Wording.Mentions(files["members/infra1/kubelet.log"], "start failed");
         Wording.Mentions(files["members/infra1/kubelet.service"], DropIn);
         Wording.Mentions(files["status.txt"], "etcd's log", "(redacted)");
