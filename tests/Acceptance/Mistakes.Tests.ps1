@@ -146,6 +146,7 @@ Describe 'The pipeline of the kubeadm guide' {
         $run.Healthy | Should -BeExactly $false
         Get-ErrorId $run.Errors[0] | Should -Be ($Id -eq 'NeverStarted' ? 'StartCrashed' : 'MemberBlocked')
         "$($run.Errors[0])" | Should -Match $Cause
+        @($run.Errors | Where-Object { "$_" -match $Cause }) | Should -HaveCount 1
         $run.Seconds | Should -BeLessThan 30
         $finding = (Get-EtcdCluster 3>$null).Findings[0]
         $finding.Id | Should -Be $Id

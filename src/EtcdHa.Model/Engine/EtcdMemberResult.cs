@@ -16,8 +16,8 @@ public abstract record EtcdMemberResult : ICompactJson
     public string? StagingPath { get; init; }
 
     /// <summary>
-    /// The members that have no result, because this step of the guide or an earlier one in the pipeline failed for them. The next cmdlet
-    /// reads this property, so that it does not report success without them.
+    /// The members for which this step of the guide or an earlier one in the pipeline failed. The next cmdlet reads this property, so that
+    /// it neither waits for them nor reports success without them.
     /// </summary>
     public IReadOnlyList<EtcdFailedMember> FailedMembers { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdFailedMember>();

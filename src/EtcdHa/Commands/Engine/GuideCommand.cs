@@ -99,6 +99,11 @@ public abstract class GuideCommand : ClusterCommand
         }
         catch (ProcedureFailedException e)
         {
+            foreach (EtcdMember member in e.Failures.SelectMany(failure => failure.Member is null ? cluster.Members : [failure.Member]))
+            {
+                AddFailure(context.StagingPath, member);
+            }
+
             await cluster.WriteErrorsAsync(e.Failures, cancellationToken);
         }
 

@@ -107,6 +107,10 @@ public abstract class MemberCommand : AsyncCmdlet
     /// <summary>The members that have dropped out of the pipeline before this cmdlet.</summary>
     private protected IReadOnlyList<EtcdFailedMember> FailedEarlier { get; private set; } = [];
 
+    /// <summary>In addition to <see cref="FailedEarlier"/>, the members that have a result although an earlier cmdlet has failed.</summary>
+    private protected IEnumerable<EtcdFailedMember> AllFailedEarlier
+        => _failedEarlier.DistinctBy(failed => MemberResults.KeyOf(failed.StagingPath, failed.Member));
+
     private protected RunIdentity ThisRun => _run ?? throw new InvalidOperationException("The cmdlet has received no input.");
 
     // After a failed test, the operator may still test the hosts again, and read their logs or their status.
@@ -115,6 +119,9 @@ public abstract class MemberCommand : AsyncCmdlet
 
     /// <summary>Checks whether a warning about hosts only repeats a piped result of Test-EtcdHost.</summary>
     private protected bool IsRepeated(Message warning) => _hostWarnings?.IsRepeatedBy(warning) == true;
+
+    /// <inheritdoc cref="MemberResults.AddFailure"/>
+    private protected void AddFailure(string stagingPath, EtcdMember member) => _collected?.AddFailure(stagingPath, member);
 
     /// <summary>The target that -WhatIf and -Confirm show.</summary>
     private protected virtual string TargetOf(MemberWork work) =>

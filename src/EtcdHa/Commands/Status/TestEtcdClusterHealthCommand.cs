@@ -307,10 +307,12 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
     private bool IsWaitFutile(EtcdEndpointHealth row, StartWatch watch, WaitObstacles obstacles)
     {
         IReadOnlyList<EtcdMember> members = row.Topology!.Members;
-        IEnumerable<EtcdMember> droppedOut = FailedEarlier.Where(failed => failed.StagingPath == row.StagingPath).Select(one => one.Member);
-        int left = members.Except(droppedOut).Except(obstacles.Absent).Count(member => watch.FailureOf(member) is null);
-        bool isBlocked = watch.FailureOf(row.Member!) is not null || obstacles.ReasonOf(row.Member!) is not null;
+        int left = members.Except(obstacles.Absent).Count(member => !HasFailed(member));
+        bool isBlocked = HasFailed(row.Member!) || obstacles.ReasonOf(row.Member!) is not null;
         return isBlocked || !QuorumRule.IsMajority(left, members.Count);
+
+        bool HasFailed(EtcdMember member) => watch.FailureOf(member) is not null
+            || AllFailedEarlier.Any(failed => failed.StagingPath == row.StagingPath && failed.Member.Name == member.Name);
     }
 
     // Returns null if more time may help.
@@ -431,8 +433,8 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         }
 
         string reasons = string.Join("; ", rows.Where(r => !r.Healthy).Select(r => $"{r.Member}: {r.Error}"));
-        EtcdHaException error = FailedEarlier.Count > 0
-            ? new EtcdClusterException(EtcdError.MembersDroppedOut, string.Join(", ", FailedEarlier)) { Subject = rows[0].Topology }
+        EtcdHaException error = AllFailedEarlier.Any()
+            ? new EtcdClusterException(EtcdError.MembersDroppedOut, string.Join(", ", AllFailedEarlier)) { Subject = rows[0].Topology }
             : futile ?? new EtcdTimeoutException(EtcdError.ClusterUnhealthy, Timeout.TotalSeconds, reasons) { Subject = rows[0].Topology };
         Verdict.IsExplained = true;
         pipeline.WriteError(ErrorRecords.From(error, null));
