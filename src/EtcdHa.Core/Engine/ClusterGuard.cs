@@ -213,6 +213,13 @@ internal sealed class ClusterGuard(
             Facts = await _reader.ReadAsync(members, parts, cancellationToken);
         }
 
+        // Only its database shows whether an unhealthy member has data that the others have lost.
+        bool hasUnhealthyTarget = Facts.Members.Any(host => request.IsTarget(host.Member) && !Facts.IsHealthy(host.Member));
+        if (request.StartsMembers && Facts.HasQuorum && hasUnhealthyTarget)
+        {
+            Facts = await _reader.RequeryAsync(Facts, FactParts.UidKeys | FactParts.Faults, cancellationToken);
+        }
+
         _inspectedAt = clock.GetTimestamp();
         if (SafetyRules.Refusal(Facts, request) is { } refusal)
         {

@@ -101,7 +101,7 @@ public enum EtcdFindingId
     /// <summary>The member's data cannot be read, is on an unmounted file system, or is not in the topology's directory.</summary>
     MemberDataUnavailable,
 
-    /// <summary>The host has data with another cluster ID and a higher revision than the running cluster.</summary>
+    /// <summary>The host has data that the running cluster lacks, such as a higher revision or the UID key.</summary>
     MemberDataNewer,
 
     /// <summary>The member's host now belongs to another etcd cluster.</summary>

@@ -133,7 +133,7 @@ internal static class DataFindings
 
         // The steps that lose no data come first. Among its equals, the step that keeps the present data comes last.
         Proposal keep = KeepPresentData(facts);
-        Proposal[] unordered = [StopEmptiedMembers(facts), .. RestoreAdvice.Propose(facts), keep];
+        Proposal[] unordered = [.. StopMembersWithLostData(facts), StopEmptiedMembers(facts), .. RestoreAdvice.Propose(facts), keep];
         IEnumerable<Proposal> steps = unordered.OrderBy(step => step.DataLoss.Length > 0);
         if (facts.ListVerdict.Is(MemberListDoubt.MayBeIncomplete))
         {
@@ -182,6 +182,12 @@ internal static class DataFindings
         Proposal backUp = facts.Commands.Backup("Take a backup, which records that data as this cluster's.");
         return facts.Commands.IfPresentDataIsWanted(backUp.As(EtcdActionKind.KeepData));
     }
+
+    // Such a member hangs or crashes only until the others' Raft log is as long as its own.
+    private static IEnumerable<Proposal> StopMembersWithLostData(ClusterFacts facts)
+        => from member in facts.Topology.Members
+           where facts.WouldMixData(member) && facts.IsKeptRunning(member)
+           select facts.Commands.Stop(member).Noting("It has the lost data, and would soon mix it with the others' writes.");
 
     // A damaged database can look empty to etcd, which then overwrites what is left of the old data.
     private static Proposal StopEmptiedMembers(ClusterFacts facts)

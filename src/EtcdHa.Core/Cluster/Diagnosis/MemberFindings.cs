@@ -128,7 +128,7 @@ internal static class MemberFindings
                 Effect.Reads, $"Do not start {member} before the restore. That would mix the data of both sides.", member);
             return Report(
                 facts, member, MemberDataNewer, $"{status.Reason}; it has data that the running members have lost",
-                keepStopped, DiscardNewerData(facts, member));
+                keepStopped.When(!facts.IsKeptRunning(member)), DiscardNewerData(facts, member));
         }
 
         // Only a member whose host was inspected can be stopped, down, or without its data.

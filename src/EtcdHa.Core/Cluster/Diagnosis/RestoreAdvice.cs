@@ -489,6 +489,12 @@ internal static class RestoreAdvice
             return "possibly all data, because the member's database cannot be read";
         }
 
+        // The revisions of two sides have nothing to do with each other.
+        if (copy is MemberCopy side && facts.HasQuorum && (facts.MayHaveLostData || facts.HasDisputedData(side.Host)))
+        {
+            return $"all writes that are not in the database of {side.Host}, whatever their revision";
+        }
+
         HostFacts? survivor = copy is MemberCopy member ? facts.HostOf(member.Host) : null;
         string writes = survivor is null ? "writes made since the snapshot" : LossOf(survivor);
 

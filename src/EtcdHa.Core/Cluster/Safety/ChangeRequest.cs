@@ -46,6 +46,10 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
     public bool InstallsMembers => Operation is ClusterOperation.Install or ClusterOperation.AddMember or ClusterOperation.RepairMember
         or ClusterOperation.Restore or ClusterOperation.Migrate;
 
+    /// <summary>Whether the command may start or restart its targets on the data that they have.</summary>
+    public virtual bool StartsMembers
+        => Operation is ClusterOperation.Install or ClusterOperation.Upgrade or ClusterOperation.RotateCa or ClusterOperation.ChangeMember;
+
     /// <summary>What the operation's own preconditions need besides <see cref="FactParts.Hosts"/>.</summary>
     public virtual FactParts Needs => FactParts.None;
 

@@ -479,11 +479,17 @@ internal sealed partial record ClusterFacts
         return copy.Revision > loss.Revision || keepsKeyThatClusterLost;
     }
 
+    /// <summary>Checks whether the running members would send their writes to a member that <see cref="KeepsLostData"/>.</summary>
+    public bool WouldMixData(EtcdMember member) => KeepsLostData(member) && EntryAt(member) is not null;
+
     /// <summary>Checks whether a member's etcd has answered the workstation as this cluster, with or without a quorum.</summary>
     public bool Answers(EtcdMember member)
         => ClusterId is not null && View.Answers.Any(row => row.Member?.Name == member.Name && row.ClusterId == ClusterId);
 
     public bool Runs(EtcdMember member) => HostOf(member)?.Etcd.IsRunning == true;
+
+    /// <summary>Checks whether the kubelet starts a member's etcd again whenever it exits.</summary>
+    public bool IsKeptRunning(EtcdMember member) => HostOf(member)?.Etcd is { Manifest: not null, IsKubeletRunning: true };
 
     /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
     public bool IsHealthy(EtcdMember member) => View.IsHealthy(member);

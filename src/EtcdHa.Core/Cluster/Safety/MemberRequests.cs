@@ -8,6 +8,8 @@ internal sealed record StartRequest(IReadOnlyList<EtcdMember> Targets) : ChangeR
 {
     public override ChangeScope Scope => ChangeScope.Pod;
 
+    public override bool StartsMembers => true;
+
     // The command starts the members that it can, and reports each of the others.
     public override string? WhyNotReady(ClusterFacts facts)
         => MissingLocks(facts) ?? MissingTargets(facts) ?? facts.HostRefusal(Targets, NextStartRule.Refusal)?.Message;
@@ -16,6 +18,8 @@ internal sealed record StartRequest(IReadOnlyList<EtcdMember> Targets) : ChangeR
 internal sealed record RestartRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRequest(ClusterOperation.Operate, Targets)
 {
     public override ChangeScope Scope => ChangeScope.Pod;
+
+    public override bool StartsMembers => true;
 
     public override FactParts Needs => FactParts.Quorum;
 

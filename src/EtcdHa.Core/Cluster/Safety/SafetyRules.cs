@@ -22,6 +22,7 @@ internal static class SafetyRules
             ?? CheckSplit(facts, request)
             ?? FreshnessRule.ClusterIdRefusal(facts, request)
             ?? HostIdentityRule.Refusal(facts, request)
+            ?? CheckLostData(facts, request)
             ?? CheckNextStart(facts, request)
             ?? UnknownSettingsRule.Refusal(facts, request)
             ?? FreshnessRule.UnlistedMembersRefusal(facts, request)
@@ -56,6 +57,12 @@ internal static class SafetyRules
             {
                 Subject = facts.Topology,
             }
+            : null;
+
+    // The member would apply the others' writes on top of the only copy of the old data.
+    private static EtcdClusterException? CheckLostData(ClusterFacts facts, ChangeRequest request)
+        => request.StartsMembers && request.Targets.FirstOrDefault(facts.WouldMixData) is { } member
+            ? new(EtcdError.MemberDataDisputed, member.Name) { Subject = member }
             : null;
 
     // The quorum guard repeats this check before it stops or starts a member. Checking here lets the command fail before any change.

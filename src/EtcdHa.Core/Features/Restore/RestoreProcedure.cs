@@ -278,7 +278,9 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             return $"{(state.Source.IsSalvaged ? "what could not be salvaged, and " : "")}all writes after revision {revision}{newest}.";
         }
 
-        return $"all {RestoreAdvice.LossOf(host)}{(revision > 0 && newest.Length > 0 ? $" (after revision {revision}{newest})" : "")}.";
+        // A cluster that is rolled back to a member may have another history, so its revisions do not show what is lost.
+        bool isRangeKnown = revision > 0 && newest.Length > 0 && !request.RollsBack;
+        return $"all {RestoreAdvice.LossOf(host)}{(isRangeKnown ? $" (after revision {revision}{newest})" : "")}.";
     }
 
     private static IEnumerable<string> VersionNotes(RestoreState state)

@@ -187,9 +187,23 @@ public sealed class DataLossFindingTests
     }
 
     [Fact]
-    public void A_stopped_member_that_has_the_lost_data_is_not_started_and_the_loss_cannot_be_accepted_yet()
+    public void A_member_that_has_the_lost_data_and_keeps_exiting_is_stopped_first_and_no_command_starts_it()
     {
         ClusterFacts facts = Emptied(ModelFacts.Of(new([Up with { Pod = Pod.Exited }, Up, Up])), 3);
+        EtcdMember[] old = [facts.Topology.Members[0]];
+        ChangeRequest[] starts = [new StartRequest(old), new RestartRequest(old), new(ClusterOperation.Install, facts.Topology.Members)];
+
+        IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
+
+        Assert.Equal(["Stop-EtcdMember", "Restore-EtcdCluster", "Repair-EtcdMember"], steps.Select(step => step.Cmdlet).Distinct());
+        Assert.Equal(["infra0"], steps[0].Members);
+        Assert.All(starts, request => Assert.Equal(EtcdError.MemberDataDisputed, request.Refusal(facts)?.Id));
+    }
+
+    [Fact]
+    public void A_stopped_member_that_has_the_lost_data_is_not_started_and_the_loss_cannot_be_accepted_yet()
+    {
+        ClusterFacts facts = Emptied(ModelFacts.Of(new([Up with { Pod = Pod.Stopped }, Up, Up])), 3);
 
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
 

@@ -43,8 +43,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         return action.Cmdlet switch
         {
             "" when finding.Id == EtcdFindingId.DiskReadOnly
-                => Cure(Trouble.FixableCause, Says(
-                    action, MemberItems.StoppedManifestPath) ? Pod.Stopped : Pod.Running, Indexes(action.Members)),
+                => Cure(Trouble.FixableCause, LeavesStopped(action) ? Pod.Stopped : Pod.Running, Indexes(action.Members)),
             "" or "Stop-EtcdMember" when finding.Id == EtcdFindingId.MemberDataUnavailable => Mount(action),
             "Get-EtcdCluster" => Cure(Trouble.Slow, Pod.Running, [.. model.Indexes]),
             "" when Says(action, "/restore/mark") => EndRestore(action),
@@ -54,6 +53,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
             "" => Manual(finding, action, hostsReturn),
             "Import-EtcdCluster" => Refresh(),
             "Start-EtcdMember" => Start(new StartRequest(MembersAt(members)), members, action),
+            "Stop-EtcdMember" => Stop(members, action),
             "Install-EtcdCluster" => Start(new(Install, MembersAt(members)), members, action),
             "Repair-EtcdMember" => Repair(members[0], action),
             "Remove-EtcdMember" => Remove(members[0], action),
@@ -86,6 +86,17 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         EtcdHaException? refusal = request.Refusal(facts);
         Require(refusal is null, $"the command is refused with {refusal?.Id}");
         Require(request.WhyNotReady(facts) is null, "the command would wait for a member or miss a host");
+    }
+
+    // A restart of the kubelet starts no member whose manifest is aside.
+    private bool LeavesStopped(EtcdAction action)
+        => Says(action, MemberItems.StoppedManifestPath) || Indexes(action.Members).All(i => model.Hosts[i].Pod == Pod.Stopped);
+
+    private ModelCluster Stop(int[] members, EtcdAction action)
+    {
+        Submit(new StopRequest(MembersAt(members)), action);
+        Require(!members.Any(model.IsServing), "a member that serves clients is stopped");
+        return model.With(members, host => host with { Pod = Pod.Stopped });
     }
 
     private bool CanStartsHelp()

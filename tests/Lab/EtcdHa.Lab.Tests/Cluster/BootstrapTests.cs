@@ -81,7 +81,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void A_member_that_starts_with_different_data_than_the_others_is_an_error()
+    public void A_member_with_data_that_the_others_have_lost_is_not_started()
     {
         using OperatorFolder folder = OperatorFolder.BuildByGuide(clusters.Reset());
         Hosts[0].Ctl("ctl put kept survivor; ctl put second key");
@@ -92,7 +92,11 @@ public sealed class BootstrapTests(OwnClusters clusters)
         Hosts[1].Settle();
         Hosts[1].Ctl("for lease in $(seq 12); do ctl lease grant 600; done");
 
-        Assert.Equal("DataInconsistent", folder.ErrorOf("T | Start-EtcdMember -Member infra0"));
+        Assert.Equal("MemberDataDisputed", folder.ErrorOf("T | Start-EtcdMember -Member infra0"));
+        Assert.Equal("", Hosts[0].Root($"ls {Manifest} 2>/dev/null || :; pgrep -x etcd || :"));
+        Hosts[0].Root($"mv /etc/kubernetes/etcd.yaml.stopped {Manifest}");
+        Hosts[0].Settle();
+        Hosts[0].Ctl("for try in $(seq 30); do ctl get kept && exit; sleep 0.5; done; exit 1");
         Assert.DoesNotContain(
             folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), row => row.Consistency == EtcdDataState.Consistent);
     }

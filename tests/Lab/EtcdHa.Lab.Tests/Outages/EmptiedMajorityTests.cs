@@ -19,6 +19,7 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
         OldMemberLeads,
         OldMemberWasCompacted,
         OldMemberHasLaterTerm,
+        OldMemberHangs,
     }
 
     private LabHost[] Old => [.. _hosts.Take(_hosts.Count / 2)];
@@ -80,6 +81,37 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
         Answer(folder, wanted);
     }
 
+    [LabTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_old_member_that_hangs_is_not_restarted_and_the_first_step_stops_it(bool isInstalled)
+    {
+        string root = isInstalled ? clusters.Reset() : BuildByHand(3, checksAtStart: false);
+        if (isInstalled)
+        {
+            OperatorFolder.Build(root + "/builder").Dispose();
+            Restart(checksAtStart: false, "");
+        }
+
+        EmptyMajority(Fault.OldMemberHangs);
+        Old[0].Root($"mv /var/tmp/etcd.yaml {Manifest}; until pgrep -x etcd; do sleep 0.1; done");
+        using var folder = OperatorFolder.Import(root + "/operator");
+        string processes = Old[0].Processes();
+
+        foreach (string command in (string[])["Install-EtcdCluster -DisableBootstrap", "Restart-EtcdMember", "Repair-EtcdMember"])
+        {
+            Assert.Equal("MemberDataDisputed", folder.ErrorOf($"T | {command} -Member infra0 -HealthTimeout 10"));
+        }
+
+        Assert.Equal(processes, Old[0].Processes());
+        Show(folder);
+        EtcdAction first = Status(folder).NextSteps[0];
+        Assert.Equal(("Stop-EtcdMember", EtcdActionCondition.None), (first.Cmdlet, first.Condition));
+        folder.Succeed(first.Command);
+        Assert.Equal("MemberDataDisputed", folder.ErrorOf("T | Start-EtcdMember -Member infra0"));
+        Answer(folder, "old");
+    }
+
     // The members start again without data and without the hosts' records, so nothing is left of EtcdHa's installation.
     private string BuildByHand(int size, bool checksAtStart)
     {
@@ -114,13 +146,18 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
         StartEmpty(Emptied);
 
         // The old members follow the new leader only if its Raft log is longer, and has their last term at their last index.
-        while (RaftPosition(Emptied[0]).Term < term)
+        // With a shorter log of a later term, they neither follow it nor win an election.
+        int newTerm = fault == Fault.OldMemberHangs ? term + 1 : term;
+        while (RaftPosition(Emptied[0]).Term < newTerm)
         {
             MoveLeader(Emptied.First(host => !IsLeader(host)));
         }
 
-        Put(Emptied[0], "new", fault == Fault.MajorityIsBehind ? 5 : OldKeys + 10);
-        Emptied[0].Ctl($"for lease in $(seq {index + 10 - RaftPosition(Emptied[0]).Index}); do ctl lease grant 600; done");
+        Put(Emptied[0], "new", fault is Fault.MajorityIsBehind or Fault.OldMemberHangs ? 5 : OldKeys + 10);
+        if (fault != Fault.OldMemberHangs)
+        {
+            Emptied[0].Ctl($"for lease in $(seq {index + 10 - RaftPosition(Emptied[0]).Index}); do ctl lease grant 600; done");
+        }
     }
 
     private void ReturnOldMembers(Fault fault)
