@@ -29,6 +29,16 @@ internal static partial class SameCause
         group host by (HasHost: host.Length > 0, Text: message[host.Length..]) into same
         select string.Join(", ", same) + same.Key.Text;
 
+    /// <summary>Returns the messages that <see cref="MergeEqual"/> has joined into this one.</summary>
+    public static IEnumerable<string> Split(string message)
+    {
+        string hosts = LeadingHosts().Match(message).Value;
+        return hosts.Split(", ").Select(host => host + message[hosts.Length..]);
+    }
+
+    [GeneratedRegex(@"^\S+(, \S+)*(?=: )")]
+    private static partial Regex LeadingHosts();
+
     [GeneratedRegex(@"^\S+(?=: )")]
     private static partial Regex LeadingHost();
 

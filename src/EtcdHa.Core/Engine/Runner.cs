@@ -16,7 +16,7 @@ internal sealed class Runner
 
     private readonly ConcurrentQueue<Failure> _failures = [];
     private readonly ConcurrentQueue<object> _details = [];
-    private readonly ConcurrentDictionary<Message, bool> _warnings = [];
+    private readonly ConcurrentDictionary<string, bool> _warnings = [];
     private readonly ClusterContext _context;
 
     private EtcdPhase[] _phases = [];
@@ -35,10 +35,12 @@ internal sealed class Runner
             Incomplete = error => Add(new(error), stops: false),
             Detail = context.Events.Detail + _details.Enqueue,
 
-            // Show each warning once, because the inspections before and after the lock can produce the same one.
+            // Show each warning once, because the inspections before and after the lock can produce the same one. A plan names
+            // all hosts in one warning, which each host's step then repeats.
             Warning = text =>
             {
-                if (_warnings.TryAdd(text, true))
+                string[] unseen = [.. SameCause.Split($"{text}").Where(part => _warnings.TryAdd(part, true))];
+                if (unseen.Length > 0)
                 {
                     context.Events.Warning(text);
                 }

@@ -32,6 +32,12 @@ public sealed class PlanPromptTests
         ["a@10.0.0.6, a@10.0.0.8: no runtime.", "a@10.0.0.7: no swap."],
         SameCause.MergeEqual(["a@10.0.0.6: no runtime.", "a@10.0.0.7: no swap.", "a@10.0.0.8: no runtime."]));
 
+    [Theory]
+    [InlineData("a@10.0.0.6, a@10.0.0.8: no runtime: x, y.", "a@10.0.0.6: no runtime: x, y.", "a@10.0.0.8: no runtime: x, y.")]
+    [InlineData("No host, no colon.", "No host, no colon.")]
+    public void A_joined_warning_stands_for_that_of_each_host(string joined, params string[] parts)
+        => Assert.Equal(parts, SameCause.Split(joined));
+
     [Fact]
     public void A_diff_is_cut_only_between_files_and_the_hidden_lines_are_counted()
     {

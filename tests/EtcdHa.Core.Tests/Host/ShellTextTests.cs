@@ -29,7 +29,7 @@ public sealed partial class ShellTextTests
         { "key", PlacedKey.Query(Hostile).Script },
         { "space", DiskSpace.Query(Hostile).Script },
         { "restart", UnitRestart.Script(Hostile, isEnabled: false, isVerifiedLater: false) },
-        { "wait", UnitRestart.WaitScript(Hostile, TimeSpan.FromSeconds(5), new("host", $"since|{Hostile}\nwait_for|{Hostile}")) },
+        { "wait", UnitRestart.WaitScript(Hostile, TimeSpan.FromSeconds(5), new("host", $"since|{Hostile}\nwait_for|{Hostile}"), false) },
         { "placement", HostPlacement.Script(Changes(), State(), "0123456789ABCDEF").Script },
         { "data directory", DataDirectoryState.Query(Samples.Guide() with { DataDir = Hostile }, Samples.Guide().Members[0]).Script },
         { "etcds", EtcdProcess.Query(Samples.Guide() with { DataDir = Hostile }).Script },

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
@@ -32,6 +33,31 @@ public sealed class RealKubeletRestartTests
         // Each write raises the version of the watch's key.
         Assert.All(Hosts, host => Assert.True(VersionOfWatchedKey(host) >= seen.Writes, seen.ToString()));
         TestContext.Current.TestOutputHelper?.WriteLine(seen.ToString());
+    }
+
+    [LabFact]
+    public void A_stopped_runtime_ends_the_waits_of_a_first_installation_and_a_second_run_finishes()
+    {
+        const string Prepare = "T | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet | Copy-EtcdMemberFiles";
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Create(lab.Folder);
+
+        Containerd("stop");
+        ScriptResult unconfigured = folder.Run("T | Install-EtcdKubeletService");
+        Assert.Single(unconfigured.Warnings, warning => warning.Contains("no running container runtime", StringComparison.Ordinal));
+        Assert.Matches("did not start within (?!30 s).*containerd", unconfigured.Errors[0].ToString().ReplaceLineEndings(" "));
+
+        Containerd("start");
+        folder.Succeed(Prepare);
+        Containerd("stop");
+        ScriptResult blocked = folder.Run("T | Install-EtcdStaticPod -HealthTimeout 20");
+        Assert.Contains("containerd.service is inactive", blocked.Errors[0].ToString(), StringComparison.Ordinal);
+        Assert.StartsWith("MemberBlocked,", blocked.Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
+
+        Containerd("start");
+        folder.Succeed($"{Prepare} | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait");
+
+        static void Containerd(string verb) => Parallel.ForEach(Hosts, host => host.Root($"systemctl {verb} containerd"));
     }
 
     [LabFact]

@@ -55,7 +55,8 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
     {
         get
         {
-            if (!IsDown || !IsKubeletRunning || Image is not { } image)
+            // A tool waits for a stopped runtime until its own timeout.
+            if (!IsDown || !IsKubeletRunning || Image is not { } image || FindStoppedRuntime() is not null)
             {
                 return null;
             }

@@ -107,7 +107,7 @@ internal static class KubeletSettingsResolver
         if (found.Count == 0)
         {
             warnings.Add(
-                "no container runtime was found. Using the default settings from the kubeadm HA etcd guide. "
+                "no running container runtime was found. Using the default settings from the kubeadm HA etcd guide. "
                 + "The kubelet cannot start etcd without a runtime.");
         }
 

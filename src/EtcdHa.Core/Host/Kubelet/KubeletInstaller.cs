@@ -45,7 +45,8 @@ internal static class KubeletInstaller
                 [restart],
                 async () =>
                 {
-                    unit = await RestartAsync(session, target, unit, tools, cancellationToken);
+                    bool lacksRuntime = answer.Of(KubeletFacts.Query).Runtimes.Count == 0;
+                    unit = await RestartAsync(session, target, unit, lacksRuntime, tools, cancellationToken);
                     if (restart.Item is UnitItem { Argument.Length: > 0 }
                         && KubeletFiles.Arguments(options, settings).FirstOrDefault(a => !unit.Arguments.Contains(a)) is { } missing)
                     {
@@ -154,20 +155,22 @@ internal static class KubeletInstaller
     }
 
     private static async Task<UnitState> RestartAsync(
-        HostSession session, MemberTarget target, UnitState unit, ChangeTools tools, CancellationToken cancellationToken)
+        HostSession session, MemberTarget target, UnitState unit, bool lacksRuntime, ChangeTools tools, CancellationToken cancellationToken)
     {
         TimeSpan wait = tools.KubeletTimeout;
         TimeSpan limit = wait + TimeSpan.FromSeconds(30);
         string script = UnitRestart.Script(MemberItems.KubeletUnit, unit.UnitFileState == "enabled", tools.EtcdVerifiesKubelet);
         RemoteOutput restarted = await session.ChangeAsync("restart the kubelet", script, limit, cancellationToken);
         restarted.ThrowIfFailed();
-        script = UnitRestart.WaitScript(MemberItems.KubeletUnit, wait, restarted.Answer);
+        script = UnitRestart.WaitScript(MemberItems.KubeletUnit, wait, restarted.Answer, lacksRuntime);
+        TimeSpan start = session.Elapsed;
         RemoteOutput output = await session.RunAsync("wait for the kubelet", script, limit, cancellationToken, repeatable: true);
         if (output.ExitCode == UnitRestart.NotRunning)
         {
             string journal = KubeletJournal.Excerpt(output.Text);
             string errorText = journal.Length > 0 ? journal : RemoteText.LastLines(restarted.ErrorOutput.Span);
-            throw new EtcdHostException(EtcdError.KubeletNotRunning, target.HostName, wait.TotalSeconds, errorText)
+            double waited = Math.Min(wait.TotalSeconds, Math.Ceiling((session.Elapsed - start).TotalSeconds));
+            throw new EtcdHostException(EtcdError.KubeletNotRunning, target.HostName, waited, errorText)
             {
                 Subject = target.Member,
             };

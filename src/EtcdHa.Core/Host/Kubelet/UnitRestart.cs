@@ -46,9 +46,10 @@ internal static class UnitRestart
     /// <summary>The script is read-only, so it can run while other scripts change the host.</summary>
     /// <param name="wait">Counts from the return of <c>systemctl restart</c>.</param>
     /// <param name="restarted">The output of <see cref="Script"/>.</param>
-    public static string WaitScript(string unit, TimeSpan wait, RemoteAnswer restarted)
+    /// <param name="lacksRuntime">Whether the host has no running container runtime, so that a kubelet that exits will exit again.</param>
+    public static string WaitScript(string unit, TimeSpan wait, RemoteAnswer restarted, bool lacksRuntime)
     {
-        return StatScript.Functions + Listening + string.Create(
+        return StatScript.Functions + Listening + $"hopeless={(lacksRuntime ? 1 : 0)}\n" + string.Create(
             CultureInfo.InvariantCulture,
             $"name={PosixShell.Quote(unit)} wait={(int)Math.Ceiling(wait.TotalSeconds)} {Assignment("since")} {Assignment("wait_for")}\n")
             + Wait;

@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154
 # Waits until the restarted kubelet is up. Prints its journal and exits with 70 if it is not.
-# Needs $name, $wait, $since, $wait_for and the functions uptime, listening, show_units and unit.
+# With $hopeless=1, the wait ends when the kubelet has exited once.
+# Needs $name, $wait, $hopeless, $since, $wait_for and the functions uptime, listening, show_units and unit.
 
 journal() { journalctl "$@" --since "@$since" --no-pager -q -o cat 2>/dev/null || :; }
 process() {
@@ -25,7 +26,7 @@ uptime
 deadline=$((up + wait + 1))
 until sleep 0.05; is_up; do
     uptime
-    [ "$up" -ge "$deadline" ] || continue
+    [ "$up" -ge "$deadline" ] || { [ "$hopeless" = 1 ] && [ -z "$(process)" ]; } || continue
     own=$(journal -n 60 "_SYSTEMD_UNIT=$name")
     if [ -n "$own" ]; then printf '%s\n' "$own"; else journal -n 60 -u "$name"; fi
     exit 70
