@@ -391,7 +391,20 @@ internal sealed class ClusterFactsReader(
         string? reason = null;
         IReadOnlyDictionary<EtcdMember, UidKey> keys =
             await UidKey.ReadAllAsync(etcd, facts.Quorum, error => reason = error, cancellationToken);
+        if (DataComparison.Sides(facts.Comparison).Length > 1)
+        {
+            keys = keys.Keys.Zip(await Task.WhenAll(keys.Select(key => WithHashAsync(key.Key, key.Value)))).ToDictionary();
+        }
+
         return facts with { UidKeys = keys, UidKeyError = reason };
+
+        // The hash is unknown once that revision is compacted.
+        async Task<UidKey> WithHashAsync(EtcdMember member, UidKey key) => key.CreateRevision == 0
+            ? key
+            : key with { HashAtCreation = await OrAsync(HashAsync(member, key.CreateRevision), _ => null) };
+
+        async Task<uint?> HashAsync(EtcdMember member, long revision)
+            => (await etcd.HashAsync(topology, member, revision, cancellationToken)).Hash;
     }
 
     // Adds what the hosts' files show about the cluster's past: whether it ever had a quorum, and which members it had.

@@ -10,13 +10,27 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// <param name="Revision">The member's current revision.</param>
 internal sealed record UidKey(string? Uid, long Revision)
 {
+    /// <summary>The revision that created the key on this member; zero without the key.</summary>
+    public long CreateRevision { get; init; }
+
+    /// <summary>The hash of the member's data at that revision. Read only if the members' data differs; null if unknown.</summary>
+    public uint? HashAtCreation { get; init; }
+
+    /// <summary>Checks whether members already had different data when they got the key.</summary>
+    public static bool DifferInOrigin(IReadOnlyList<UidKey> keys)
+        => keys.DistinctBy(key => key.CreateRevision).Count() > 1
+            || keys.Select(key => key.HashAtCreation).OfType<uint>().Distinct().Count() > 1;
+
     /// <param name="needsQuorum">Whether the read is linearizable. Its revision is then at least as high as any that was served.</param>
     public static EtcdCall<UidKey> Read(bool needsQuorum) => new(
         EtcdError.ClusterUidUnavailable, "get", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             var request = new RangeRequest { Key = ByteString.CopyFromUtf8(ClusterUid.Key), Serializable = !needsQuorum };
             RangeResponse answer = await connection.Kv.RangeAsync(request, cancellationToken: limit);
-            return new(ClusterUid.Parse(answer.Kvs.FirstOrDefault()?.Value.ToStringUtf8()), answer.Header.Revision);
+            return new(ClusterUid.Parse(answer.Kvs.FirstOrDefault()?.Value.ToStringUtf8()), answer.Header.Revision)
+            {
+                CreateRevision = answer.Kvs.FirstOrDefault()?.CreateRevision ?? 0,
+            };
         });
 
     public static EtcdCall<UidKey> Write(string uid) => new(

@@ -12,6 +12,9 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <param name="Targets">The members that the command will change.</param>
 internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
 {
+    /// <summary>What <see cref="ClusterFacts.HasDisputedData"/> needs.</summary>
+    protected const FactParts DataParts = FactParts.Quorum | FactParts.Comparison | FactParts.UidKeys | FactParts.Faults;
+
     /// <summary>
     /// -FinishUpgrade: allows removing, replacing or restoring the last member with the old version of an unfinished upgrade. The upgrade
     /// can then no longer be rolled back.

@@ -30,8 +30,8 @@ internal sealed partial record ClusterFacts
     public bool IsDataDisputed => Comparison.Any(row => row.State == EtcdDataState.NoMajority) || DisputedSides.Count > 0;
 
     /// <summary>
-    /// The groups of members with different data, if no majority has the UID key; otherwise empty. Such a majority may have started empty,
-    /// and may have written more than the others since, so only the operator can choose.
+    /// The groups of members with different data, unless a majority has had the UID key since before the data differed. Any other majority
+    /// may have started empty, and may have written more than the others since, so only the operator can choose.
     /// </summary>
     public IReadOnlyList<IReadOnlyList<EtcdMember>> DisputedSides
     {
@@ -40,7 +40,10 @@ internal sealed partial record ClusterFacts
             int withKey = View.IsCorrupt && UidKeys.Count == 0
                 ? Members.Count(host => host.HasUidKey == true)
                 : UidKeys.Values.Count(History.HasOwnUid);
-            if (!HasQuorum || IsSplit || withKey >= Majority)
+
+            // A member that returns and leads sends the end of its log to an empty majority, and that can include the key.
+            bool isMajorityMarked = withKey >= Majority && !UidKey.DifferInOrigin([.. UidKeys.Values.Where(History.HasOwnUid)]);
+            if (!HasQuorum || IsSplit || isMajorityMarked)
             {
                 return [];
             }

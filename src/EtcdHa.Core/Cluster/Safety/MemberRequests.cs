@@ -59,7 +59,7 @@ internal sealed record UninstallRequest(IReadOnlyList<EtcdMember> Targets, bool 
 {
     public override ChangeScope Scope => ChangeScope.Installation;
 
-    public override FactParts Needs => FactParts.Quorum;
+    public override FactParts Needs => EndsCluster ? FactParts.Quorum : DataParts;
 
     /// <summary>Describes what happens to the quorum when members stop.</summary>
     public static string Describe(EtcdQuorumDecision effect)
@@ -81,6 +81,12 @@ internal sealed record UninstallRequest(IReadOnlyList<EtcdMember> Targets, bool 
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
+        // The way to give up such data is Remove-EtcdMember -AllowDataLoss, which takes the member out of the member list.
+        if (!EndsCluster && Targets.FirstOrDefault(m => facts.EntryAt(m) is not null && facts.HasDisputedData(m)) is { } disputed)
+        {
+            return new EtcdClusterException(EtcdError.MemberDataDisputed, disputed.Name) { Subject = disputed };
+        }
+
         // A host that fails its own check is left out, and keeps running.
         EtcdMember[] running =
             [.. Targets.Where(m => facts.HostOf(m)?.Etcd.IsRunning == true && facts.HostRefusal([m], NextStartRule.ForRemoval) is null)];

@@ -11,9 +11,6 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal abstract record MembershipRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
     : ChangeRequest(Operation, Targets)
 {
-    /// <summary>What <see cref="DataLossRefusal"/> needs.</summary>
-    protected const FactParts DataParts = FactParts.Quorum | FactParts.Comparison | FactParts.UidKeys | FactParts.Faults;
-
     public override FactParts Needs => FactParts.Quorum;
 
     /// <exception cref="EtcdTopologyException"><c>SingleMemberRequired</c>.</exception>

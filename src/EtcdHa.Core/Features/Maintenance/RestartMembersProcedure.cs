@@ -12,15 +12,18 @@ internal sealed class RestartMembersProcedure(ClusterContext context, IReadOnlyL
 {
     public override bool WritesStagingFolder => false;
 
-    public override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken) => Task.FromResult(new ProcedurePlan(
-        $"Restart members of {Topology}",
+    public override async Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
+    {
+        await HealthAgreement.RequireRestartableAsync(Context.Etcd, Context.Guard?.Facts.View, members, cancellationToken);
+        return new($"Restart members of {Topology}",
         [
             new("restart-members", "Restart one member at a time, the leader last, and wait until the cluster is healthy after each")
             {
                 Pending = Change.On(members, "restart etcd"),
                 Apply = token => Context.RollAsync(QuorumGuard, members, RestartAsync, token),
             },
-        ]));
+        ]);
+    }
 
     private async Task RestartAsync(EtcdMember member, CancellationToken cancellationToken)
     {

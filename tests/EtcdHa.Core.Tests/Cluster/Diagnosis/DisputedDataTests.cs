@@ -66,6 +66,22 @@ public sealed class DisputedDataTests
         RequireRefusals(facts);
     }
 
+    [Theory]
+    [InlineData(2, 7u, false)]
+    [InlineData(2, null, false)]
+    [InlineData(5, null, true)]
+    [InlineData(2, 8u, true)]
+    public void The_UID_key_speaks_for_the_majority_only_if_all_members_had_the_same_data_when_they_got_it(
+        long createRevision, uint? hash, bool isDisputed)
+    {
+        ClusterFacts facts = WithEmptiedMajority();
+        UidKey ofOld = new(ModelFacts.Uid, 500) { CreateRevision = 2, HashAtCreation = 7 };
+        UidKey ofOthers = new(ModelFacts.Uid, 600) { CreateRevision = createRevision, HashAtCreation = hash };
+        facts = facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, key => key.Key.Name == "infra0" ? ofOld : ofOthers) };
+
+        Assert.Equal(isDisputed, facts.HasDisputedData(facts.Topology.Members[0]));
+    }
+
     [Fact]
     public void A_member_that_exits_because_its_data_differs_is_a_side()
     {
@@ -87,7 +103,11 @@ public sealed class DisputedDataTests
     {
         EtcdMember old = facts.Topology.Members[0];
         EtcdMember moved = old with { Address = "10.0.0.99" };
-        ChangeRequest[] requests = [new RepairMemberRequest(old, old), new RepairMemberRequest(old, moved), new RemoveMemberRequest(old)];
+        ChangeRequest[] requests =
+        [
+            new RepairMemberRequest(old, old), new RepairMemberRequest(old, moved), new RemoveMemberRequest(old),
+            new UninstallRequest([old], EndsCluster: false),
+        ];
 
         Assert.All(requests, request => Assert.Equal("MemberDataDisputed", request.Refusal(facts)?.ErrorId));
     }

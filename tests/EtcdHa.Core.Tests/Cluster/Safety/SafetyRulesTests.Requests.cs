@@ -421,7 +421,7 @@ public sealed partial class SafetyRulesTests
             (new StartRequest(all), Operate, FactParts.None),
             (new RestartRequest(all), Operate, FactParts.Quorum),
             (new StopRequest(all), Stop, FactParts.Quorum),
-            (new UninstallRequest(all, EndsCluster: false), Stop, FactParts.Quorum),
+            (new UninstallRequest(all, EndsCluster: false), Stop, WithData | FactParts.UidKeys | FactParts.Faults),
             (new UninstallRequest(all, EndsCluster: true), UninstallCluster, FactParts.Quorum),
             (new AddMemberRequest(all, Fourth), AddMember, WithData),
             (new RemoveUnknownMemberRequest(all, "4"), RemoveMember, FactParts.Quorum),

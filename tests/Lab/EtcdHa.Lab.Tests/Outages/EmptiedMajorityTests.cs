@@ -20,6 +20,7 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
         OldMemberWasCompacted,
         OldMemberHasLaterTerm,
         OldMemberHangs,
+        RevisionsAreEqual,
     }
 
     private LabHost[] Old => [.. _hosts.Take(_hosts.Count / 2)];
@@ -46,6 +47,23 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
         Assert.Equal("", UidKey());
         RequireQuestion(folder);
         Answer(folder, wanted);
+    }
+
+    // An old member that leads sends the end of its log to the others, and that can include the write of the UID key.
+    [LabTheory]
+    [InlineData(Fault.MajorityIsAhead)]
+    [InlineData(Fault.RevisionsAreEqual)]
+    public void A_UID_key_that_reached_the_majority_after_its_empty_start_does_not_speak_for_it(Fault fault)
+    {
+        string root = BuildByHand(3, checksAtStart: false);
+        using var earlier = OperatorFolder.Import(root + "/earlier");
+        EmptyMajority(fault, beforeFault: () => earlier.Succeed("T | Backup-EtcdCluster ./backups"));
+        ReturnOldMembers(fault);
+        Old[0].Ctl("ctl put /etcdha/cluster-uid $(ctl get /etcdha/cluster-uid --print-value-only)");
+        using var folder = OperatorFolder.Import(root + "/operator");
+
+        RequireQuestion(folder);
+        Answer(folder, "old");
     }
 
     [LabFact]
@@ -130,9 +148,10 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
         Parallel.ForEach(_hosts, AwaitQuorum);
     }
 
-    private void EmptyMajority(Fault fault)
+    private void EmptyMajority(Fault fault, Action? beforeFault = null)
     {
         Put(Old[0], "old", OldKeys);
+        beforeFault?.Invoke();
         if (fault == Fault.OldMemberWasCompacted)
         {
             Old[0].Ctl($"ctl compact {OldKeys}");
@@ -153,7 +172,13 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
             MoveLeader(Emptied.First(host => !IsLeader(host)));
         }
 
-        Put(Emptied[0], "new", fault is Fault.MajorityIsBehind or Fault.OldMemberHangs ? 5 : OldKeys + 10);
+        int newKeys = fault switch
+        {
+            Fault.MajorityIsBehind or Fault.OldMemberHangs => 5,
+            Fault.RevisionsAreEqual => OldKeys,
+            _ => OldKeys + 10,
+        };
+        Put(Emptied[0], "new", newKeys);
         if (fault != Fault.OldMemberHangs)
         {
             Emptied[0].Ctl($"for lease in $(seq {index + 10 - RaftPosition(Emptied[0]).Index}); do ctl lease grant 600; done");
@@ -178,6 +203,8 @@ public sealed class EmptiedMajorityTests(OwnClusters clusters)
         Assert.Equal([false], folder.Run("T | Test-EtcdClusterHealth -Quiet").As<bool>());
         Assert.Equal("MemberDataDisputed", folder.ErrorOf("T | Repair-EtcdMember -Member infra0"));
         Assert.Equal("MemberDataDisputed", folder.ErrorOf("T | Remove-EtcdMember -Member infra0"));
+        Assert.Equal("MemberDataDisputed", folder.ErrorOf("T | Clear-EtcdHost -Member infra0"));
+        Assert.NotEqual("", folder.ErrorOf("T | Restart-EtcdMember -Member infra0 -WhatIf"));
 
         string[] processes = [.. _hosts.Select(host => host.Processes())];
         Assert.NotEqual("", folder.ErrorOf("T | Install-EtcdCluster -DisableBootstrap -SkipPreflight -HealthTimeout 10"));
