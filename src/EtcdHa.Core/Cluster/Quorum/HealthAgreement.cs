@@ -21,7 +21,12 @@ internal static class HealthAgreement
         try
         {
             string? difference = DescribeClusterIds(rows) ?? await DescribeDataAsync(etcd, rows, limit.Token);
-            return [.. rows.Select(row => row.Healthy && difference is not null ? Failed(row, difference) : row)];
+            if (difference is null)
+            {
+                return rows;
+            }
+
+            return [.. rows.Select(row => row.Healthy || row.HasQuorum == true ? Failed(row, difference) : row)];
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -47,7 +52,7 @@ internal static class HealthAgreement
     }
 
     private static EtcdEndpointHealth Failed(EtcdEndpointHealth row, string error)
-        => row with { Healthy = false, Error = error, Disagrees = true };
+        => row with { Healthy = false, Error = row.Healthy ? error : $"{error}; {row.Error}", Disagrees = true };
 
     // A member that is unhealthy fails the check by itself, and says nothing against the others.
     private static string? DescribeClusterIds(IReadOnlyList<EtcdEndpointHealth> rows)
@@ -60,11 +65,12 @@ internal static class HealthAgreement
         return clusters.Length > 1 ? $"the members have different cluster IDs: {string.Join("; ", clusters)}" : null;
     }
 
-    // Says which of the healthy members have different data; null if no difference is found.
+    // Says which of the members that answer reads have different data; null if no difference is found. Members whose Raft logs conflict
+    // answer reads, but fail the rest of the health check.
     private static async Task<string?> DescribeDataAsync(
         IEtcdClusterClient etcd, IReadOnlyList<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
     {
-        EtcdEndpointHealth[] voters = [.. rows.Where(row => row.Healthy && row.HasQuorum == true)];
+        EtcdEndpointHealth[] voters = [.. rows.Where(row => row.HasQuorum == true)];
         if (voters.Length < 2 || !await MayDifferAsync(etcd, voters, cancellationToken))
         {
             return null;

@@ -65,6 +65,21 @@ public sealed class DataComparisonTests
     }
 
     [Fact]
+    public async Task The_health_check_names_different_data_also_if_the_members_answer_only_reads()
+    {
+        FakeHealth health = new()
+        {
+            EditRow = row => row with { Healthy = false, Error = "timed out" },
+            Hash = (member, _) => new(member.Name == "infra0" ? 2u : 1u, 0, 50),
+        };
+        IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(View.Quorum.Topology, Token);
+
+        IReadOnlyList<EtcdEndpointHealth> judged = await HealthAgreement.ApplyAsync(health, rows, HangGuard.Limit, Assert.Fail, Token);
+
+        Assert.All(judged, row => Assert.Equal("the data on infra0 differs from that on infra1, infra2; timed out", row.Error));
+    }
+
+    [Fact]
     public async Task The_health_check_hashes_equal_data_once_at_the_highest_revision()
     {
         List<long> revisions = [];
