@@ -11,6 +11,7 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
 {
     private StagingLock? _lock;
     private WorkstationJournal? _journal;
+    private bool _hasWarned;
 
     private RunIdentity Identity => hostRun.Identity;
 
@@ -54,31 +55,48 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
 
         if (_lock is not null)
         {
-            WriteStart(stagingPath);
+            Write(() => WriteStart(stagingPath));
         }
     }
 
     /// <param name="number">The phase's position in the plan, starting at 1.</param>
     public void PhaseStarting(int number, Phase phase)
-        => _journal?.Add(Line("step") with { Number = number, Host = "cluster", Action = phase.ToString() });
+        => Write(() => _journal?.Add(Line("step") with { Number = number, Host = "cluster", Action = phase.ToString() }));
 
-    public void PhaseEnded(int number, bool isDone) => _journal?.Add(
+    public void PhaseEnded(int number, bool isDone) => Write(() => _journal?.Add(
         Line("done") with { Number = number, Outcome = $"{(isDone ? EtcdPhaseOutcome.Completed : EtcdPhaseOutcome.Failed)}" },
-        wait: false);
+        wait: false));
 
     public void End(EtcdRunOutcome outcome)
     {
-        _journal?.Add(Line("end") with { Outcome = outcome.ToString() });
+        Write(() => _journal?.Add(Line("end") with { Outcome = outcome.ToString() }));
         Dispose();
     }
 
     /// <summary>Releases the staging folder's lock. The hosts' locks are released when their connections close.</summary>
     public void Dispose()
     {
-        _journal?.Dispose();
+        Write(() => _journal?.Dispose());
         _journal = null;
         _lock?.Dispose();
         _lock = null;
+    }
+
+    // A command resumes from the state of the hosts, so a missing entry costs less than work that stops halfway.
+    private void Write(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (Exception e) when (e is IOException or EtcdStagingException)
+        {
+            if (!_hasWarned)
+            {
+                _hasWarned = true;
+                hostRun.Log.Warning($"The staging folder's journal cannot be written. The command continues. {e.Message}");
+            }
+        }
     }
 
     private void WriteStart(string stagingPath)

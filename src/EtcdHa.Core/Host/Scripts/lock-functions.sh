@@ -16,9 +16,13 @@ who() {
 }
 write_lock() { { who; printf 'beat|%s\nexpiry|%s\n' "$up" "$expiry"; } > "$lock.new"; mv -f -- "$lock.new" "$lock"; }
 is_alive() { beat=$(field "$lock" beat) life=$(field "$lock" expiry); [ "$((up - ${beat:-0}))" -lt "${life:-0}" ]; }
+# Only the first entry of a run must be written. A later failure would stop the work halfway, perhaps with etcd down.
 write_journal() {
-    if [ -f "$journal" ]; then cat "$journal" -; else cat; fi > "$journal.new"
-    sync -- "$journal.new"; mv -f -- "$journal.new" "$journal"; sync -- /var/lib/etcdha
+    if ! { if [ -f "$journal" ]; then cat "$journal" -; else cat; fi; } > "$journal.new" || ! sync -- "$journal.new"; then
+        [ "${held-0}" = 1 ]
+        return
+    fi
+    mv -f -- "$journal.new" "$journal"; sync -- /var/lib/etcdha
 }
 keep_journal() {
     id=$(field "$journal" run)

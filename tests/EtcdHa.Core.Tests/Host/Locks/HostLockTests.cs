@@ -55,6 +55,23 @@ public sealed class HostLockTests
     }
 
     [Fact]
+    public async Task A_journal_that_cannot_be_written_stops_a_run_only_before_its_first_change()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        await using (HostSession session = await host.OpenAsync(First))
+        {
+            await PlaceAsync(session, "/etc/a", "1");
+            Directory.CreateDirectory(host[Journal + ".new"]);
+            await PlaceAsync(session, "/etc/b", "2");
+        }
+
+        Assert.Equal("2", host.Read("/etc/b"));
+        await using HostSession second = await host.OpenAsync(Second);
+        await Assert.ThrowsAnyAsync<EtcdHaException>(() => PlaceAsync(second, "/etc/c", "3"));
+        Assert.False(File.Exists(host["/etc/c"]));
+    }
+
+    [Fact]
     public async Task A_run_that_changes_nothing_takes_no_lock_and_leaves_no_trace()
     {
         await using TestHost host = await TestHost.CreateAsync();
