@@ -11,28 +11,31 @@ internal static class HealthAgreement
 
     /// <summary>Returns the rows. If the members disagree, all are unhealthy, because a health check cannot know who is right.</summary>
     /// <param name="rows">The health checks of members of one topology.</param>
-    /// <param name="timeout">The limit for the comparison of the data. A member that has not answered by then shows no difference.</param>
+    /// <param name="timeout">The limit for the comparison of the data. After it, only a lower revision counts as a difference.</param>
     public static async Task<IReadOnlyList<EtcdEndpointHealth>> ApplyAsync(
         IEtcdClusterClient etcd, IReadOnlyList<EtcdEndpointHealth> rows, TimeSpan timeout, Action<string> warn,
         CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(timeout);
+        List<EtcdMember> behind = [];
+        string? difference;
         try
         {
-            string? difference = DescribeClusterIds(rows) ?? await DescribeDataAsync(etcd, rows, limit.Token);
-            if (difference is null)
-            {
-                return rows;
-            }
-
-            return [.. rows.Select(row => row.Healthy || row.HasQuorum == true ? Failed(row, difference) : row)];
+            difference = DescribeClusterIds(rows) ?? await DescribeDataAsync(etcd, rows, behind, limit.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             warn($"The members' data was not compared within {timeout.TotalSeconds} s. To wait longer, increase -ResponseTimeout.");
+            difference = behind.Count == 0 ? null : $"a read through the quorum left {string.Join(", ", behind)} at a lower revision";
+        }
+
+        if (difference is null)
+        {
             return rows;
         }
+
+        return [.. rows.Select(row => row.Healthy || row.HasQuorum == true ? Failed(row, difference) : row)];
     }
 
     /// <summary>
@@ -45,7 +48,7 @@ internal static class HealthAgreement
         IEtcdClusterClient etcd, ClusterView? view, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
     {
         if (view is not null && members.Any(view.IsHealthy)
-            && await DescribeDataAsync(etcd, view.Answers, cancellationToken) is { } difference)
+            && await DescribeDataAsync(etcd, view.Answers, behind: [], cancellationToken) is { } difference)
         {
             throw new EtcdClusterException(EtcdError.DataInconsistent, view.Quorum.Topology, difference) { Subject = view.Quorum.Topology };
         }
@@ -62,16 +65,25 @@ internal static class HealthAgreement
             .. rows.Where(row => row.Healthy && row.ClusterId is not null).GroupBy(row => row.ClusterId, row => row.Member)
                 .Select(members => $"{members.Key} on {string.Join(", ", members)}"),
         ];
-        return clusters.Length > 1 ? $"the members have different cluster IDs: {string.Join("; ", clusters)}" : null;
+        if (clusters.Length > 1)
+        {
+            return $"the members have different cluster IDs: {string.Join("; ", clusters)}";
+        }
+
+        EtcdEndpointHealth? other =
+            rows.FirstOrDefault(row => row is { Healthy: true, ClusterId: { } id, Topology.ClusterId: { } recorded } && id != recorded);
+        return other is null
+            ? null
+            : $"the cluster ID is {other.ClusterId}, but the topology has {other.Topology!.ClusterId}; Get-EtcdCluster shows why";
     }
 
     // Says which of the members that answer reads have different data; null if no difference is found. Members whose Raft logs conflict
     // answer reads, but fail the rest of the health check.
     private static async Task<string?> DescribeDataAsync(
-        IEtcdClusterClient etcd, IReadOnlyList<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
+        IEtcdClusterClient etcd, IReadOnlyList<EtcdEndpointHealth> rows, List<EtcdMember> behind, CancellationToken cancellationToken)
     {
         EtcdEndpointHealth[] voters = [.. rows.Where(row => row.HasQuorum == true)];
-        if (voters.Length < 2 || !await MayDifferAsync(etcd, voters, cancellationToken))
+        if (voters.Length < 2 || !await MayDifferAsync(etcd, voters, behind, cancellationToken))
         {
             return null;
         }
@@ -98,17 +110,17 @@ internal static class HealthAgreement
 
     // Rules a difference out with at most one hash for each member. Only DataComparison can show one.
     private static async Task<bool> MayDifferAsync(
-        IEtcdClusterClient etcd, EtcdEndpointHealth[] voters, CancellationToken cancellationToken)
+        IEtcdClusterClient etcd, EtcdEndpointHealth[] voters, List<EtcdMember> behind, CancellationToken cancellationToken)
     {
         // After a linearizable read, a member with the same data has at least every revision that another member has reported before.
         EtcdTopology topology = voters[0].Topology!;
         long highest = voters.Max(row => row.Revision) ?? 0;
         EtcdMember[] lower = [.. voters.Where(row => row.Revision < highest).Select(row => row.Member!)];
         IReadOnlyDictionary<EtcdMember, UidKey> reads = await UidKey.ReadAllAsync(etcd, topology, lower, _ => { }, cancellationToken);
-        bool isAnyBehind = reads.Values.Any(read => read.Revision < highest);
-        if (isAnyBehind || voters.Any(row => row.DbSize > MaxAlwaysHashedBytes))
+        behind.AddRange(reads.Where(read => read.Value.Revision < highest).Select(read => read.Key));
+        if (behind.Count > 0 || voters.Any(row => row.DbSize > MaxAlwaysHashedBytes))
         {
-            return isAnyBehind;
+            return behind.Count > 0;
         }
 
         try

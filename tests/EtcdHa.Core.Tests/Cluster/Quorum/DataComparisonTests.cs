@@ -10,6 +10,8 @@ public sealed class DataComparisonTests
 {
     private static readonly ClusterView View = ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy])).View;
 
+    private static EtcdTopology Topology => View.Quorum.Topology with { ClusterId = "c" };
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
@@ -56,8 +58,7 @@ public sealed class DataComparisonTests
     public async Task The_health_check_fails_for_all_members_if_their_data_differs(uint hashOfFirst, bool isHealthy)
     {
         FakeHealth health = new() { Hash = (member, _) => new(member.Name == "infra0" ? hashOfFirst : 1, 0, 50) };
-        EtcdTopology topology = View.Quorum.Topology;
-        EtcdEndpointHealth[] rows = [.. (await health.CheckAsync(topology, Token)).Select(row => row with { Topology = topology })];
+        EtcdEndpointHealth[] rows = [.. (await health.CheckAsync(Topology, Token)).Select(row => row with { Topology = Topology })];
 
         IReadOnlyList<EtcdEndpointHealth> judged = await HealthAgreement.ApplyAsync(health, rows, HangGuard.Limit, Assert.Fail, Token);
 
@@ -72,7 +73,7 @@ public sealed class DataComparisonTests
             EditRow = row => row with { Healthy = false, Error = "timed out" },
             Hash = (member, _) => new(member.Name == "infra0" ? 2u : 1u, 0, 50),
         };
-        IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(View.Quorum.Topology, Token);
+        IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(Topology, Token);
 
         IReadOnlyList<EtcdEndpointHealth> judged = await HealthAgreement.ApplyAsync(health, rows, HangGuard.Limit, Assert.Fail, Token);
 
@@ -91,8 +92,7 @@ public sealed class DataComparisonTests
                 return new(1, 0, 60);
             },
         };
-        EtcdTopology topology = View.Quorum.Topology;
-        EtcdEndpointHealth[] rows = [.. (await health.CheckAsync(topology, Token)).Select((row, i) => row with { Revision = 48 + i })];
+        EtcdEndpointHealth[] rows = [.. (await health.CheckAsync(Topology, Token)).Select((row, i) => row with { Revision = 48 + i })];
 
         IReadOnlyList<EtcdEndpointHealth> judged = await HealthAgreement.ApplyAsync(health, rows, HangGuard.Limit, Assert.Fail, Token);
 
@@ -115,17 +115,41 @@ public sealed class DataComparisonTests
                 return new(member.Name == "infra0" ? 2u : 1u, 0, 50);
             },
         };
-        EtcdTopology topology = View.Quorum.Topology;
         EtcdEndpointHealth[] rows =
         [
-            .. (await health.CheckAsync(topology, Token))
-                .Select((row, i) => row with { Topology = topology, DbSize = 2L << 30, Revision = i == 0 ? 40 : 50 }),
+            .. (await health.CheckAsync(Topology, Token))
+                .Select((row, i) => row with { Topology = Topology, DbSize = 2L << 30, Revision = i == 0 ? 40 : 50 }),
         ];
 
         IReadOnlyList<EtcdEndpointHealth> judged = await HealthAgreement.ApplyAsync(health, rows, HangGuard.Limit, Assert.Fail, Token);
 
         Assert.Equal([isHealthy, isHealthy, isHealthy], judged.Select(row => row.Healthy));
         Assert.Equal(isHealthy, hashes == 0);
+    }
+
+    [Fact]
+    public async Task A_member_that_stays_behind_fails_the_health_check_also_if_the_hashes_take_too_long()
+    {
+        FakeHealth health = new() { Key = new(null, 40), Hash = (_, _) => throw new OperationCanceledException() };
+        IReadOnlyList<EtcdEndpointHealth> checks = await health.CheckAsync(Topology, Token);
+        EtcdEndpointHealth[] rows = [.. checks.Select((row, i) => row with { Revision = i == 0 ? 40 : 50 })];
+
+        IReadOnlyList<EtcdEndpointHealth> judged = await HealthAgreement.ApplyAsync(health, rows, HangGuard.Limit, _ => { }, Token);
+
+        Assert.All(judged, row => Assert.Equal("a read through the quorum left infra0 at a lower revision", row.Error));
+    }
+
+    [Fact]
+    public async Task The_health_check_fails_if_the_members_agree_on_another_cluster_ID_than_the_topology()
+    {
+        FakeHealth health = new() { EditRow = row => row with { ClusterId = "bb" } };
+        IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(Topology with { ClusterId = "aa" }, Token);
+
+        IReadOnlyList<EtcdEndpointHealth> judged = await HealthAgreement.ApplyAsync(health, rows, HangGuard.Limit, Assert.Fail, Token);
+
+        Assert.All(
+            judged, row => Assert.StartsWith("the cluster ID is bb, but the topology has aa", row.Error, StringComparison.Ordinal));
+        Assert.DoesNotContain(judged, row => row.Healthy);
     }
 
     private static EtcdDataHash HashAt(long revision, EtcdDataHash data)
