@@ -50,10 +50,19 @@ public sealed record EtcdClusterRestore : ICompactJson
     public required TimeSpan Duration { get; init; }
 
     /// <summary>
-    /// The snapshot that a rollback saved just before it stopped the cluster. Restore it with -Rollback to undo the rollback. Null if this
-    /// run saved no snapshot.
+    /// The snapshot that a rollback saved just before it stopped the cluster. It lacks the writes between the two, which
+    /// <see cref="OldDataPath"/> has. Null if this run saved no snapshot.
     /// </summary>
     public string? UndoSnapshotPath { get; init; }
+
+    /// <summary>The member whose host has <see cref="OldDataPath"/>.</summary>
+    public string? OldDataMember { get; init; }
+
+    /// <summary>
+    /// The newest of the databases that a rollback has renamed. To undo the rollback, download it with Copy-EtcdBackup -Source, and restore
+    /// it. Null if this run saved no snapshot, or if no such database can be read.
+    /// </summary>
+    public string? OldDataPath { get; init; }
 
     /// <summary>Returns the cluster name, and the snapshot file or member that the cluster was restored from.</summary>
     public override string ToString() => $"{Topology}: restored from {Source}";

@@ -256,8 +256,7 @@ public sealed class RealKubernetesTests
 
         ScriptResult forced = folder.Run($"{Rollback} -AllowMissingEncryptionKey -HealthTimeout 45");
         Assert.Contains("[-]informer-sync failed", forced.Errors[0].Exception.Message, StringComparison.Ordinal);
-        folder.Succeed(forced.Warnings.SelectMany(warning => warning.Split('\n', StringSplitOptions.TrimEntries))
-            .Single(line => line.StartsWith("Restore-EtcdCluster ", StringComparison.Ordinal)));
+        folder.Succeed(UndoTests.UndoIn(forced));
         controlPlane.Kubectl("get secrets --all-namespaces");
     }
 
@@ -394,7 +393,7 @@ public sealed class RealKubernetesTests
             host => Assert.Contains("kubeadm.k8s.io/v1beta1", host.Root("cat /home/ubuntu/kubeadmcfg.yaml"), StringComparison.Ordinal));
     }
 
-    private static void InitControlPlane(OperatorFolder folder, params LabHost[] hosts)
+    internal static void InitControlPlane(OperatorFolder folder, params LabHost[] hosts)
     {
         folder.Succeed($"""
             T | New-EtcdExternalConfig ./kubeadm-config.yaml

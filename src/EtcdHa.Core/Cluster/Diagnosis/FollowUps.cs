@@ -29,5 +29,11 @@ internal static class FollowUps
     public static Proposal DisableBootstrap(Proposals commands)
         => commands.Apply("Add members until the cluster has three.").With("DisableBootstrap", true);
 
+    /// <summary>Downloads the database that a rollback has renamed.</summary>
+    public static Proposal DownloadOldData(EtcdMember member, string path, long revision, string folder)
+        => new Proposal($"Download the old database of {member}, which has all writes up to revision {revision}.", "Copy-EtcdBackup")
+            .As(EtcdActionKind.FetchCopy).With("Path", folder).With("Member", member.Name).With("Source", path)
+            .If(Questions.DataBeforeRollbackIsWanted);
+
     public static Proposal RollBackUpgrade(Proposals commands) => commands.RollBackUpgrade();
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -26,7 +27,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private RestoreRevisions? _revisions;
     private EtcdQuorum? _verified;
     private long _verifiedRevision;
-    private string? _undoSnapshot;
+    private EtcdSnapshot? _undoSnapshot;
     private string? _undoCluster;
 
     public RestoreChecks Checks { get; } = new(context, request);
@@ -352,6 +353,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return;
         }
 
+        StoppedDatabase? stopped =
+            _undoSnapshot is null ? null : await StoppedDatabase.FindNewestAsync(context, state, _undoSnapshot, cancellationToken);
         context.Events.Detail(new EtcdClusterRestore
         {
             Topology = restored,
@@ -366,13 +369,15 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             Voters = _verified.Voters,
             Healthy = _verified.Healthy,
             Duration = context.Run.Timer.Elapsed,
-            UndoSnapshotPath = _undoSnapshot,
+            UndoSnapshotPath = _undoSnapshot?.Path,
+            OldDataMember = stopped?.Member.Name,
+            OldDataPath = stopped?.Path,
         });
 
         // After an earlier failure, the cluster may still serve its own data, and an undo would discard the newest writes.
         if (_undoSnapshot is { } saved)
         {
-            context.Events.Recommend(commands => commands.UndoRollback(saved, _undoCluster, request.LostMembers, request.MayKeepRevision));
+            RecommendUndo(saved, stopped);
         }
     }
 
@@ -395,13 +400,38 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     private static string SnapshotPathOf(RestoreState state) => UnixPath.Join(RestoreRecord.Folder(state.Desired), "snapshot.db");
 
+    // The cluster went on accepting writes between the snapshot and its stop.
+    private void RecommendUndo(EtcdSnapshot saved, StoppedDatabase? stopped)
+    {
+        if (stopped is null)
+        {
+            string gap = $"and those between the snapshot (revision {saved.Revision}) and the stop of the members";
+            context.Events.Recommend(commands => Undo(commands, saved.Path)
+                .Discarding($"writes made since the rollback, {gap}", Questions.DataBeforeRollbackIsWanted));
+        }
+        else if (stopped.Revision > saved.Revision)
+        {
+            string folder = Path.Combine(context.StagingPath, "undo");
+            string file = Path.Combine(folder, OtherDatabase.FileName(stopped.Member, stopped.Path, stopped.Revision));
+            context.Events.Recommend(_ => FollowUps.DownloadOldData(stopped.Member, stopped.Path, stopped.Revision, folder));
+            context.Events.Recommend(commands => Undo(commands, file).With("SkipHashCheck", true));
+        }
+        else
+        {
+            context.Events.Recommend(commands => Undo(commands, saved.Path));
+        }
+
+        Proposal Undo(Proposals commands, string path)
+            => commands.UndoRollback(path, _undoCluster, request.LostMembers, request.MayKeepRevision);
+    }
+
     private void ReportUndoSnapshot(EtcdSnapshot saved)
     {
-        _undoSnapshot = saved.Path;
+        _undoSnapshot = saved;
 
         // Data that was lost or restored by hand can lack the UID, and the member IDs that identify it now change with the restore.
         _undoCluster = saved.ClusterUid == context.Topology.ClusterUid ? null : ClusterIdentity.Of(saved, null).Name;
-        context.Events.Warning($"The data from before the rollback is in the snapshot {saved.Path}."
+        context.Events.Warning($"A snapshot of the data from before the rollback is in {saved.Path}."
             + (_undoCluster is null ? "" : $" A rollback to that snapshot needs -SourceCluster {_undoCluster}."));
     }
 
