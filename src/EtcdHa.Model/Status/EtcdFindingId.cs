@@ -284,4 +284,7 @@ public enum EtcdFindingId
 
     /// <summary>Another version of EtcdHa has written the backup script on a host. The backups still run.</summary>
     BackupScriptVersionDiffers,
+
+    /// <summary>Secrets are encrypted with a key that a running API server has, and that its file no longer has.</summary>
+    EncryptionKeyOnlyInMemory,
 }

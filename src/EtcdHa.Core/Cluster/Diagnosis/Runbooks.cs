@@ -69,6 +69,7 @@ internal static class Runbooks
         [LatencyHigh] = new("Troubleshooting"),
         [FrequentWarnings] = new("Troubleshooting"),
         [CertificateRejected] = new("Troubleshooting"),
+        [EncryptionKeyOnlyInMemory] = new("Troubleshooting"),
         [ApiServerCacheStale] = new("Troubleshooting"),
         [ApiServerEndpointsWrong] = new("Troubleshooting"),
         [ApiServerNotReady] = new("Troubleshooting"),

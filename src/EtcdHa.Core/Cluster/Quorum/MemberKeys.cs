@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Snapshots;
 using Etcdserverpb;
 using Google.Protobuf;
+using Grpc.Core;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
@@ -11,6 +12,7 @@ internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology,
 {
     // A page must fit in one answer. The key of a Kubernetes object is rarely longer than 200 bytes.
     private const int PageSize = 2500;
+    private const int ValuePageSize = 256;
 
     // Pages share a connection for this time. A new one costs two round trips, and several more until TCP has gained speed.
     private static readonly TimeSpan SharingTime = TimeSpan.FromSeconds(5);
@@ -31,12 +33,41 @@ internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology,
         return etcd.CallAsync(topology, member, call, cancellationToken);
     }
 
+    /// <summary>Returns the keys with which the current values below a prefix are encrypted. This transfers those values.</summary>
+    /// <exception cref="EtcdClusterException"><c>KeyListFailed</c>.</exception>
+    public async Task<IReadOnlySet<EncryptionKey>> EncryptionKeysAsync(string prefix, CancellationToken cancellationToken)
+    {
+        HashSet<EncryptionKey> found = [];
+        var request = new RangeRequest { Key = Zero, RangeEnd = Zero, Limit = ValuePageSize, Serializable = true };
+        if (prefix.Length > 0)
+        {
+            request.Key = ByteString.CopyFromUtf8(prefix);
+            request.RangeEnd = ByteString.CopyFrom([.. request.Key.Span, byte.MaxValue]);
+        }
+
+        await ReadPagesAsync(request, Add, cancellationToken);
+        return found;
+
+        void Add(Mvccpb.KeyValue entry)
+        {
+            if (EncryptionKey.Of(entry.Value.Span) is { } key)
+            {
+                found.Add(key);
+            }
+        }
+    }
+
     /// <summary>A <see cref="KeyReader"/>.</summary>
     /// <exception cref="EtcdClusterException"><c>KeyListFailed</c>.</exception>
-    public async Task ReadAsync(KeyVisitor visit, CancellationToken cancellationToken)
+    public Task ReadAsync(KeyVisitor visit, CancellationToken cancellationToken)
     {
         // A range end of one zero byte means all keys from the first one on.
         var request = new RangeRequest { Key = Zero, RangeEnd = Zero, Limit = PageSize, KeysOnly = true, Serializable = true };
+        return ReadPagesAsync(request, entry => visit(entry.Key.Span, entry.ModRevision), cancellationToken);
+    }
+
+    private async Task ReadPagesAsync(RangeRequest request, Action<Mvccpb.KeyValue> visit, CancellationToken cancellationToken)
+    {
         EtcdCall<bool> readPages = new(EtcdError.KeyListFailed, "get", SharingTime + PageTimeout, async (connection, limit) =>
         {
             long start = Stopwatch.GetTimestamp();
@@ -59,14 +90,26 @@ internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology,
 
     // Returns whether another page follows, and moves the request to that page.
     private async Task<bool> ReadPageAsync(
-        EtcdConnection connection, RangeRequest request, KeyVisitor visit, CancellationToken cancellationToken)
+        EtcdConnection connection, RangeRequest request, Action<Mvccpb.KeyValue> visit, CancellationToken cancellationToken)
     {
         request.Revision = _revision;
-        RangeResponse page = await connection.Kv.RangeAsync(request, cancellationToken: cancellationToken);
+        RangeResponse page;
+        try
+        {
+            page = await connection.Kv.RangeAsync(request, cancellationToken: cancellationToken);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.ResourceExhausted && request.Limit > 1)
+        {
+            // The values did not fit in one answer.
+            request.Limit = Math.Max(1, request.Limit / 4);
+            return true;
+        }
+
+        request.Limit = request.KeysOnly ? PageSize : Math.Min(ValuePageSize, 2 * request.Limit);
         _revision = _revision == 0 ? page.Header.Revision : _revision;
         foreach (Mvccpb.KeyValue entry in page.Kvs)
         {
-            visit(entry.Key.Span, entry.ModRevision);
+            visit(entry);
         }
 
         if (!page.More || page.Kvs.Count == 0)

@@ -14,6 +14,9 @@ internal sealed record OperationSettings
     /// </summary>
     public bool MayLoseQuorum { get; init; }
 
+    /// <summary>-AllowMissingEncryptionKey. Restarts an API server even if it alone still has a key that the data needs.</summary>
+    public bool MayLackEncryptionKeys { get; init; }
+
     /// <summary>
     /// Whether to check each member for v2 data between its stop and its start. True for an upgrade to etcd 3.6, which does not start with
     /// such data.

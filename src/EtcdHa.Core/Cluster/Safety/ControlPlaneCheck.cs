@@ -49,6 +49,9 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
     /// <summary>Read only while the host's controllers are held, for <see cref="FailingTypes"/>, or for another host's failures.</summary>
     public ListedObjects? Objects { get; init; }
 
+    /// <summary>The keys that Secrets are encrypted with, and that the API server's file has lost since its start.</summary>
+    public IReadOnlyList<EncryptionKey> KeysOnlyInMemory { get; init; } = [];
+
     /// <summary>The types that the API server's log reports as unreadable; empty if it names none, null without such errors.</summary>
     public IReadOnlyList<string>? FailingTypes { get; init; }
 

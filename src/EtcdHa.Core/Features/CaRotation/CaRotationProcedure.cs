@@ -1,6 +1,7 @@
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.ControlPlane;
 using static EtcdHa.EtcdCaRotationPhase;
 
 namespace EtcdHa.Core.Features.CaRotation;
@@ -211,7 +212,11 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         var servers = new RotationApiServers([.. state.ControlPlane.Select(host => host.ApiServer)], Context);
         return new(id, $"Restart one API server at a time, because an API server reads the CA only at startup{servers.OutageNotice}")
         {
-            Preconditions = [token => servers.WarnAsync(isEtcdHealthy: !state.IsLockedOut, token)],
+            Preconditions =
+            [
+                token => servers.WarnAsync(isEtcdHealthy: !state.IsLockedOut, token),
+                token => EncryptionKeyGuard.RequireRestartableAsync(Context, state.ControlPlane.Select(host => host.ApiServer), token),
+            ],
             Pending =
                 Change.OnHosts(state.ControlPlane.Select(host => host.Name), "restart the API server if it has not read the new CA file"),
             Apply = token => servers.RestartAsync(Rotator.ApiServerCaPath, token),

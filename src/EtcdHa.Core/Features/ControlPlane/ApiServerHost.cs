@@ -40,6 +40,9 @@ internal sealed class ApiServerHost(
 
     public bool Exists => Found.Exists;
 
+    /// <inheritdoc cref="ApiServerProcess.NewerEncryptionFile"/>
+    public string? NewerEncryptionFile => Found.Processes is [var process, ..] ? process.NewerEncryptionFile : null;
+
     /// <summary>Opens another connection to the host, for a tunnel.</summary>
     public Func<CancellationToken, Task<ISshTransport>> Connect => connect;
 

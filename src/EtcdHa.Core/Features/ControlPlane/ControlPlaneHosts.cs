@@ -26,7 +26,6 @@ internal sealed record InspectedHosts(
 internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clientMember = null) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<EtcdSshTarget, ControlPlaneHost> _open = [];
-    private readonly HashSet<string> _warned = [];
 
     /// <summary>Whether the sessions allow no change. The context then needs no <see cref="ClusterContext.Run"/>.</summary>
     public bool IsReadOnly { get; init; }
@@ -65,7 +64,6 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
             }
         }
 
-        WarnAboutEncryption(hosts);
         return new(hosts, failures);
 
         async Task<ControlPlaneHost> InspectOneAsync(EtcdSshTarget target)
@@ -76,9 +74,7 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
     public async Task<ControlPlaneHost[]> InspectNodesAsync(
         IEnumerable<EtcdMember> members, IReadOnlyList<HostQuery> more, CancellationToken cancellationToken)
     {
-        ControlPlaneHost[] nodes = await Task.WhenAll(members.Select(InspectOneAsync));
-        WarnAboutEncryption(nodes);
-        return nodes;
+        return await Task.WhenAll(members.Select(InspectOneAsync));
 
         async Task<ControlPlaneHost> InspectOneAsync(EtcdMember member)
         {
@@ -107,18 +103,6 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
         foreach (ControlPlaneHost host in _open.Values)
         {
             await host.Session.DisposeAsync();
-        }
-    }
-
-    private void WarnAboutEncryption(IEnumerable<ControlPlaneHost> hosts)
-    {
-        foreach (ControlPlaneHost host in hosts)
-        {
-            if (host.ApiServer.Found.Processes is [{ NewerEncryptionFile: { } file }, ..] && _warned.Add(host.Name))
-            {
-                context.Events.Warning($"{host}: {TerminalText.Line(file)} has changed since the API server started. If a key was removed "
-                    + "from it, a restart of the API server makes the objects with that key unreadable.");
-            }
         }
     }
 

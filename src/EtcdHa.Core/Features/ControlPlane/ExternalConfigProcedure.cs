@@ -35,7 +35,11 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
             new("update-api-servers", "Update the API servers one at a time, and wait until each is ready")
             {
                 Preconditions =
-                    [.. servers.Select(server => (PhaseAction)(token => server.RequireServedAsync(server.Host.Member, token)))],
+                [
+                    .. servers.Select(server => (PhaseAction)(token => server.RequireServedAsync(server.Host.Member, token))),
+                    token => EncryptionKeyGuard.RequireRestartableAsync(
+                        Context, servers.Where(server => server.Restarts).Select(server => server.Host.ApiServer), token),
+                ],
                 Pending =
                 [
                     .. On(

@@ -43,7 +43,7 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
     [
         new("update-api-servers", $"Point the API servers at the {(_isUndo ? "old" : "new")} members, one at a time")
         {
-            Preconditions = _isUndo ? [] : [RequireClientPortsAsync],
+            Preconditions = _isUndo ? [RequireEncryptionKeysAsync] : [RequireClientPortsAsync, RequireEncryptionKeysAsync],
             Pending =
             [
                 .. _servers.Where(s => s.Update.IsDue).Select(s => new EtcdPhaseChange(
@@ -175,6 +175,9 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
         await update.ObserveAsync(mayBeOthers: true, cancellationToken);
         return new(update, host, manifest, isSwitched);
     }
+
+    private Task RequireEncryptionKeysAsync(CancellationToken cancellationToken) => EncryptionKeyGuard.RequireRestartableAsync(
+        _context, _servers.Where(s => s.Update.IsDue).Select(s => s.Host.ApiServer), cancellationToken);
 
     private Task RequireClientPortsAsync(CancellationToken cancellationToken) => Task.WhenAll(_servers.Select(
         s => ReachabilityCheck.RequireAsync(

@@ -150,6 +150,18 @@ internal sealed class RestoreApiServers(ClusterContext context, RestoreScope sco
         }
     }
 
+    /// <summary>The keys of a member's data are known only if that member still answers.</summary>
+    /// <inheritdoc cref="RequireEncryptionKeysAsync" path="/param"/>
+    public async Task RequireKeysOfSurvivorAsync(
+        IEnumerable<ControlPlaneHost> stacked, RestoreSource source, bool mayLackKeys, CancellationToken cancellationToken)
+    {
+        if (source.Survivor is { } survivor && !mayLackKeys)
+        {
+            await EncryptionKeyGuard.RequireRestartableAsync(
+                context, Hosts.Concat(stacked).Select(host => host.ApiServer), cancellationToken, survivor);
+        }
+    }
+
     /// <summary>Warns about the components that an interrupted command has stopped, and that this restore has not started.</summary>
     /// <param name="stacked">The nodes of the restored members, if they are stacked.</param>
     public async Task WarnAboutStoppedAsync(

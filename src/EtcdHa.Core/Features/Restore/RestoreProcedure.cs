@@ -77,6 +77,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     token => ApiServers.RequireOriginalGoneAsync(token),
                     async token => await ApiServers.RequireEncryptionKeysAsync(
                         await stacked.ApiServersAsync(token), state.Source, request.MayLackEncryptionKeys, token),
+                    async token => await ApiServers.RequireKeysOfSurvivorAsync(
+                        await stacked.ApiServersAsync(token), state.Source, request.MayLackEncryptionKeys, token),
                     async token => await ApiServers.WarnAboutOtherCaAsync(await stacked.ApiServersAsync(token), state.Source, token),
                 ],
                 Pending = Change.On(pending, "pull the etcd image if it is missing"),
@@ -328,7 +330,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
 
         if (state.IsLive)
         {
-            notes.Add("Undo: a snapshot is saved just before the members stop. Writes after that snapshot cannot be recovered from it.");
+            notes.Add("Undo: a snapshot is saved just before the members stop, and the renamed data keeps the writes after it.");
         }
         else if (request.RollsBack && state.UndoSnapshot is null)
         {

@@ -118,12 +118,28 @@ internal sealed class ControlPlaneReader(ClusterContext context, FactLimits limi
             time = limits.Cutoff;
             Task<ApiServerAnswers?> probing = probe.RunAsync(cancellationToken);
             host = host with { Objects = await FactLimits.OrAsync(ListAsync(await reading, host, opened, cancellationToken), _ => null) };
-            return host with { Answers = await probing };
+            Task<IReadOnlyList<EncryptionKey>> comparing = FindKeysOnlyInMemoryAsync(await reading, opened.ApiServer, cancellationToken);
+            return host with { KeysOnlyInMemory = await FactLimits.OrAsync(comparing, _ => []), Answers = await probing };
         }
         catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
         {
             return host with { Failure = FactLimits.Describe(e, time) };
         }
+    }
+
+    // A monitor runs this every minute, so only the Secrets are read. A command that restarts the API server reads all values.
+    private async Task<IReadOnlyList<EncryptionKey>> FindKeysOnlyInMemoryAsync(
+        ClusterFacts facts, ApiServerHost server, CancellationToken cancellationToken)
+    {
+        if (server.NewerEncryptionFile is null || facts.View.Endpoint is not { } member)
+        {
+            return [];
+        }
+
+        string secrets = $"{server.Found.Manifest?["etcd-prefix"]?.TrimEnd('/') ?? "/registry"}/secrets/";
+        IReadOnlySet<EncryptionKey> used =
+            await new MemberKeys(context.Etcd, Topology, member).EncryptionKeysAsync(secrets, cancellationToken);
+        return await EncryptionKeyGuard.FindMissingAsync(server, used, cancellationToken);
     }
 
     private async Task<ListedObjects?> ListAsync(

@@ -150,6 +150,12 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     /// <summary>
+    /// Restarts an API server even if its EncryptionConfiguration has lost a key that values in etcd need. Those values become unreadable.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AllowMissingEncryptionKey { get; set; }
+
+    /// <summary>
     /// Restarts a member even if the cluster loses its quorum during the restart, as a cluster of one or two members does. Even with this
     /// switch, the cmdlet first waits for temporary health problems to clear.
     /// </summary>
@@ -170,7 +176,12 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.RotateCa, members) { MayAbandonRotation = AbandonUnfinished };
 
-    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
+    private protected override OperationSettings Limits => new()
+    {
+        HealthTimeout = HealthTimeout,
+        MayLoseQuorum = AllowQuorumLoss,
+        MayLackEncryptionKeys = AllowMissingEncryptionKey,
+    };
 
     /// <inheritdoc/>
     protected override void Dispose(bool disposing)

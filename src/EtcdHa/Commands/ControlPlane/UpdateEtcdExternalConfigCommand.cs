@@ -60,6 +60,12 @@ public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(240);
 
     /// <summary>
+    /// Restarts an API server even if its EncryptionConfiguration has lost a key that values in etcd need. Those values become unreadable.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AllowMissingEncryptionKey { get; set; }
+
+    /// <summary>
     /// Also updates an API server none of whose etcd endpoints leads to this cluster. By default, such an API server is refused, because
     /// it may use another etcd cluster.
     /// </summary>
@@ -86,7 +92,11 @@ public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
         CertificateMemberOf(topology);
     }
 
-    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
+    private protected override OperationSettings Limits => new()
+    {
+        HealthTimeout = HealthTimeout,
+        MayLackEncryptionKeys = AllowMissingEncryptionKey,
+    };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new ExternalConfigProcedure(context, CertificateMemberOf(context.Topology))

@@ -77,6 +77,12 @@ public sealed class MoveEtcdClusterCommand : ProcedureCommand
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(240);
 
     /// <summary>
+    /// Restarts an API server even if its EncryptionConfiguration has lost a key that values in etcd need. Those values become unreadable.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AllowMissingEncryptionKey { get; set; }
+
+    /// <summary>
     /// How long to wait for each new member to receive the cluster's data. Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter(ParameterSetName = Forward), Duration(1, 86400)]
@@ -97,7 +103,11 @@ public sealed class MoveEtcdClusterCommand : ProcedureCommand
 
     private protected override string Activity => "Migrating the cluster";
 
-    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
+    private protected override OperationSettings Limits => new()
+    {
+        HealthTimeout = HealthTimeout,
+        MayLackEncryptionKeys = AllowMissingEncryptionKey,
+    };
 
     private protected override void Check(EtcdTopology topology)
     {

@@ -110,7 +110,7 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
 
     /// <summary>
     /// Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the
-    /// staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.
+    /// staging folder just before it stops the members. At its end, it prints the commands that undo the rollback.
     /// The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be
     /// saved, and the old data is renamed as in every restore.
     /// </summary>
@@ -180,7 +180,7 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
     public SwitchParameter FinishUpgrade { get; set; }
 
     /// <summary>
-    /// Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks.
+    /// Continues even if the source has values that are encrypted with a key that an API server's EncryptionConfiguration lacks.
     /// Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.
     /// </summary>
     [Parameter]
@@ -245,7 +245,6 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
             (Address.Any(pair => pair.StartsWith(FromMember + "=", StringComparison.Ordinal)), "-Address cannot move the survivor"),
             (LostMember.Contains(FromMember), "the member in -FromMember cannot be in -LostMember"),
             (hasSurvivor && SkipHashCheck, "-SkipHashCheck is only for a backup, because a member's database never has a checksum"),
-            (hasSurvivor && AllowMissingEncryptionKey, "-AllowMissingEncryptionKey is only for a backup, whose keys may be old"),
         ];
         return Array.Find(conflicts, conflict => conflict.Applies).Why;
     }

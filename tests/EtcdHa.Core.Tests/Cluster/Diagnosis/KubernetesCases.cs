@@ -78,6 +78,8 @@ internal static class KubernetesCases
             = () => With(Idle, Host(Exited, Down) with { Certificates = [Client(EtcdCertificateState.Expired, "expired")] }),
         ["kubernetes: a restart is needed, and the encryption configuration is newer than the API server"] = () => With(
             Used, Host(WithNewerEncryption, Working with { CacheRevision = 900, EtcdRevision = 200 })),
+        ["kubernetes: only the running API server has the key of some Secrets"]
+            = () => With(Used, Host(WithNewerEncryption, Working) with { KeysOnlyInMemory = [new("aescbc", "key1")] }),
         ["kubernetes: no broken link"] = () => With(Idle, Host(Exited, Down with { Pod = new([], [], "unknown flag: --typo") })),
         ["kubernetes: a dead control plane endpoint"] = ()
             => With(Used, Host(Running, Working with { EndpointError = "no route to host" })),

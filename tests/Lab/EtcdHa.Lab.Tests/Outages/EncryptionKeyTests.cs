@@ -2,9 +2,38 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Outages;
 
-/// <summary>Two API servers have different encryption keys under the same name (kubernetes/kubernetes#66844).</summary>
+/// <summary>The encryption keys of real API servers do not fit the data.</summary>
 public sealed class EncryptionKeyTests
 {
+    [LabFact]
+    public void No_command_restarts_an_API_server_that_alone_has_the_key_of_a_Secret()
+    {
+        const string Restart = "T | Update-EtcdExternalConfig -Restart";
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
+        LabHost controlPlane = hosts[1];
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder, $"{hosts[0].Name}={hosts[0].Address}");
+        RealKubernetesTests.InitControlPlane(folder, controlPlane);
+        controlPlane.EncryptSecrets(("key1", 1));
+        controlPlane.Kubectl("create secret generic db-password --from-literal=password=hunter2");
+        string process = controlPlane.ApiServerProcess();
+        controlPlane.Root("sleep 2; sed -i s/key1/key2/ /etc/kubernetes/pki/*.yaml");
+
+        Assert.Equal("ApiServerHoldsEncryptionKey", folder.ErrorOf(Restart));
+        Assert.Equal("ApiServerHoldsEncryptionKey", folder.ErrorOf("T | Update-EtcdCertificateAuthority -AllowQuorumLoss"));
+        EtcdClusterStatus status = folder.Succeed("Get-EtcdCluster ./etcd.yaml").As<EtcdClusterStatus>().Single();
+        Assert.Equal(EtcdFindingId.EncryptionKeyOnlyInMemory, status.Findings[0].Id);
+        Assert.Equal(process, controlPlane.ApiServerProcess());
+        folder.Succeed($"{Restart} -AllowMissingEncryptionKey -WhatIf");
+
+        // A newer file that has the key is no obstacle.
+        controlPlane.Root("sed -i s/key2/key1/ /etc/kubernetes/pki/*.yaml");
+        folder.Succeed(Restart);
+        Assert.NotEqual(process, controlPlane.ApiServerProcess());
+        controlPlane.Kubectl("get secret db-password");
+    }
+
+    // Two API servers have different keys under the same name (kubernetes/kubernetes#66844).
     [LabFact]
     public void The_status_names_a_Secret_that_only_one_API_server_reads_within_its_default_timeout()
     {
