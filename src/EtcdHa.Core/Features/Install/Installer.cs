@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -265,9 +267,27 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
         }
         else if (rolling.Count > 0)
         {
+            await Context.OnHostsAsync([.. rolling.Where(GetsAnotherImage)], PullImageAsync, cancellationToken);
             QuorumGuard guard = Context.NewQuorumGuard();
             await Context.RollAsync(
                 guard, rolling, async (member, token) => Report(await InstallAsync(member, Components, guard, token)), cancellationToken);
+        }
+    }
+
+    // An upgrade has pulled its images already.
+    private bool GetsAnotherImage(EtcdMember member)
+        => Only?.Kind is null or EtcdComponent.StaticPod
+            && _planned!.FactsOf(member) is { Target: { IsUpgrade: false } target, Etcd.Manifest: { } manifest }
+            && ManifestDifference.ImageOf(manifest) != target.Image;
+
+    // The kubelet would stop etcd first, and only then find that it cannot get the image.
+    private async Task PullImageAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
+    {
+        if (ImagePuller.ToolOf(await session.QueryAsync(KubeletFacts.Query, cancellationToken)) is not null)
+        {
+            MemberTarget target = _planned!.FactsOf(member).Target;
+            context.Events.Progress(member, $"Pulling {target.Image}");
+            await ImagePuller.PullAsync(session, target, TimeSpan.FromMinutes(10), context.Log, cancellationToken);
         }
     }
 

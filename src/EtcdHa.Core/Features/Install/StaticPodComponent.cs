@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
@@ -50,7 +51,17 @@ internal sealed class StaticPodComponent : HostComponent
     public override IReadOnlyList<ItemChange> Decide(InstallFacts facts, StagedMemberPlan? staged, PlanNotes notes)
     {
         notes.Warnings.AddRange(StaticPodInstaller.Warnings(facts.Target, facts.Answer, kubeletIsConfigured: true));
-        return StaticPodInstaller.Decide(facts.Target, facts.Answer);
+        IReadOnlyList<ItemChange> changes = StaticPodInstaller.Decide(facts.Target, facts.Answer);
+
+        // A recovery starts its members through the other components too, and must not stop here.
+        bool writesManifest = changes.Any(change => change.Path == MemberItems.ManifestPath && change.ChangesContent);
+        if (writesManifest && (IsAlone || facts.Etcd.MayRun) && facts.Answer.Of(ManifestFolder.Query)?.OtherEtcds is [_, ..] others)
+        {
+            string files = TerminalText.Line(string.Join(", ", others.Select(other => other.Path)));
+            throw new EtcdHostException(EtcdError.OtherEtcdManifestFound, facts.Target.HostName, files) { Subject = facts.Member };
+        }
+
+        return changes;
     }
 
     public override async Task<object?> ApplyAsync(

@@ -16,8 +16,8 @@ namespace EtcdHa.Commands;
 /// on that host.</para>
 /// <para>No static pod can start without the sandbox image. The container runtime's configuration determines which sandbox image is used;
 /// kubeadm does not. The cmdlet's output lists the pull of the sandbox image as a separate step.</para>
-/// <para>If the registry is unreachable, this cmdlet reports a clear error immediately. If you leave the pull to the kubelet, you only
-/// notice later that the etcd pod does not start.</para>
+/// <para>If the registry is unreachable, this cmdlet reports a clear error immediately. If you leave the first pull to the kubelet, you
+/// only notice later that the etcd pod does not start.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <parameter name="Member">The members whose hosts get the image.</parameter>
