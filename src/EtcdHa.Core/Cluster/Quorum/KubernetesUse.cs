@@ -4,6 +4,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Host;
 using Etcdserverpb;
 using Google.Protobuf;
 
@@ -34,6 +35,9 @@ internal sealed record KubernetesUse(bool HasData, IReadOnlyList<string> Leases,
         new(EtcdError.KeyListFailed, "get", EtcdHealthClient.DefaultCommandTimeout, ReadAsync);
 
     public long Revision { get; init; }
+
+    /// <summary>Whether the leases are from a snapshot that was just restored, and no API server has renewed one.</summary>
+    public bool AreLeasesRestored { get; init; }
 
     /// <inheritdoc cref="PublishedClientCas"/>
     public IReadOnlyList<CertificateDocument?> ClientCas { get; init; } = [];
@@ -173,6 +177,7 @@ internal sealed record KubernetesUse(bool HasData, IReadOnlyList<string> Leases,
             AddressesIn(answers[1].Kvs, ReadEndpointAddresses))
         {
             Revision = answers.Max(answer => answer.Header.Revision),
+            AreLeasesRestored = answers[0].Kvs.All(lease => answers[0].Header.Revision - lease.ModRevision >= ClusterRecord.MinimumBump),
             ClientCas = [.. answers[^1].Kvs.SelectMany(entry => PublishedClientCas.In(entry.Value))],
             WithoutKubeadmSince = withoutKubeadmSince,
             KubeadmBindings = withoutKubeadmSince is null ? null : await KubeadmBindingsAsync(etcd, prefix, cancellationToken),

@@ -93,6 +93,15 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
     {
         MemberRenewal[] requested = [.. state.Members.Where(m => m.Source == RenewalSource.Requests)];
         MemberRenewal[] signed = [.. state.Members.Except(requested)];
+        List<Failure> leftOut = [.. state.LeftOut];
+
+        // -Within is what a nightly job uses, and a job that succeeds tells nobody about the requests.
+        if (requested.Length > 0 && _request.Within is not null)
+        {
+            string members = string.Join(", ", requested.Select(m => m.Member.Name));
+            leftOut.Add(new(new EtcdCertificateException(EtcdError.RenewalAwaitsSignature, members)));
+        }
+
         return new($"Renew certificates of {Topology} without a restart",
         [
             // Otherwise the next renewal would go back to the topology's old values.
@@ -123,7 +132,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
             }.When(requested.Length == 0),
         ])
         {
-            LeftOut = state.LeftOut,
+            LeftOut = leftOut,
             Lock = signed.Length > 0 ? null : ProcedurePlan.NoHosts,
         };
 
@@ -139,7 +148,18 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         bool withClients = _request.Names.Contains(ClientName, StringComparer.OrdinalIgnoreCase);
         if (withClients && _desired.ControlPlaneHosts().Count == 0)
         {
-            Context.Events.Warning(ControlPlaneRules.NotListed);
+            // An empty list is the operator's statement that EtcdHa looks after no API server.
+            IReadOnlyList<string> unlisted = _desired.ControlPlane is null && Context.Guard is { } guard
+                ? await LiveApiServers.ReadAsync(Context, guard.Facts.View, cancellationToken)
+                : [];
+            if (unlisted.Count > 0)
+            {
+                leftOut.Add(new(new EtcdTopologyException(EtcdError.ApiServersNotListed, string.Join(", ", unlisted))));
+            }
+            else
+            {
+                Context.Events.Warning(ControlPlaneRules.NotListed);
+            }
         }
 
         InspectedHosts listed = await _controlPlane.InspectAsync(withClients ? _desired.ControlPlaneHosts() : [], [], cancellationToken);

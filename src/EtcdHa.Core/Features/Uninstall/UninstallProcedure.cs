@@ -5,6 +5,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Staging;
@@ -25,6 +26,9 @@ internal sealed record UninstallState(IReadOnlyList<HostFacts> Hosts, IReadOnlyL
     /// <summary>Whether the topology or the staging folder still has anything of the cluster.</summary>
     public bool IsRemembered { get; init; }
 
+    /// <summary>The addresses of the API servers that lose their etcd.</summary>
+    public IReadOnlyList<string> ApiServers { get; init; } = [];
+
     public EtcdMember[] Running => [.. Hosts.Where(host => host.Etcd.IsRunning).Select(host => host.Member)];
 
     /// <summary>Empty if none of the members is running.</summary>
@@ -40,6 +44,9 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
     /// <summary>Whether to prepare the topology and the staging folder for a new cluster. No host may have etcd or its data.</summary>
     public bool ForgetsIdentity { get; init; }
 
+    /// <summary>The operator's confirmation that a cluster in use may end; null if there is none.</summary>
+    public string? ClusterName { get; init; }
+
     public override bool WritesStagingFolder => false;
 
     protected override ProcedurePlan Plan(UninstallState state)
@@ -47,6 +54,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         HostFacts[] present = [.. state.Hosts.Where(host => MemberRemover.IsPresent(Topology, host))];
         HostFacts[] empty = [.. present.Where(host => Context.Guard?.MembersWithoutData.Contains(host.Member) == true)];
         string effect = state.Effect is null ? "" : $" ({state.EffectText})";
+        string clients = state.ApiServers.Count == 0 ? "" : $", including the API servers at {string.Join(", ", state.ApiServers)}";
         bool leavesNothing = request.EndsCluster && state.LeftOut.Count == 0 && !state.MustKeepQuorum;
         Afterword = leavesNothing && !ForgetsIdentity ? NewClusterSteps : null;
         return new($"Uninstall members of {Topology}. Files are renamed, not deleted{effect}",
@@ -78,7 +86,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         {
             LeftOut = state.LeftOut,
             DataLoss = "none. The data directories are renamed.",
-            Downtime = state.MustKeepQuorum ? null : "the uninstalled members no longer serve clients.",
+            Downtime = state.MustKeepQuorum ? null : $"the uninstalled members no longer serve clients{clients}.",
             Lock = state.MustKeepQuorum ? null : token => Context.LockReachableAsync([.. present.Select(host => host.Member)], token),
         };
 
@@ -91,6 +99,11 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
 
     protected override async Task<UninstallState> ObserveAsync(CancellationToken cancellationToken)
     {
+        if (ClusterName is not null && ClusterName != Topology.ToString())
+        {
+            throw new EtcdClusterException(EtcdError.ClusterNameMismatch, ClusterName, Topology) { Subject = Topology };
+        }
+
         ConcurrentDictionary<EtcdMember, HostFacts> found = new();
         ConcurrentQueue<Failure> leftOut = [];
         await Context.With(Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) }).ForEachHostAsync(
@@ -113,8 +126,16 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         }
 
         ClusterView view = await QuorumGuard.ObserveAsync(state.Running, cancellationToken);
+        IReadOnlyList<string> apiServers =
+            request.MustKeepQuorum(view) ? [] : await LiveApiServers.ReadAsync(Context, view, cancellationToken);
+        if (apiServers.Count > 0 && ClusterName is null)
+        {
+            throw new EtcdClusterException(EtcdError.ClusterInUse, Topology, string.Join(", ", apiServers)) { Subject = Topology };
+        }
+
         return state with
         {
+            ApiServers = apiServers,
             Effect = QuorumRule.Decide(new Disruption(EtcdQuorumAction.Stop, state.Running), view, TimeSpan.Zero),
             MustKeepQuorum = request.MustKeepQuorum(view),
         };

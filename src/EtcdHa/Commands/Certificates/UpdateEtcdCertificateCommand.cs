@@ -21,11 +21,12 @@ namespace EtcdHa.Commands;
 /// list.</para>
 /// <para>If an external CA signs your certificates (see New-EtcdCertificateRequest), run the cmdlet twice. The first run creates new keys
 /// and certificate signing requests, and does not change the hosts. Have the requests signed, and import the certificates with
-/// Import-EtcdCertificate. The second run copies the certificates to the hosts.</para>
+/// Import-EtcdCertificate. The second run copies the certificates to the hosts. With -Within, the first run ends with an error, so that
+/// a scheduled job fails until the certificates are renewed.</para>
 /// <para>After renewing the members' certificates, the cmdlet copies the API servers' client certificate to the topology's control plane
 /// hosts. It then tests that certificate by querying every member from each of those hosts. If a control plane host is unreachable, the
-/// cmdlet reports an error but still updates the other hosts. If the topology lists no control plane hosts, the cmdlet warns that it did
-/// not check the API servers' client certificate.</para>
+/// cmdlet reports an error but still updates the other hosts. If API servers use the cluster and the topology has no controlPlane, the
+/// cmdlet renews the members' certificates, and then reports an error.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdCertificateRenewal or EtcdCertificateRequest for
 /// each certificate, and an EtcdEndpointHealth for each query from a control plane host. If the operation fails, the cmdlet reports a
 /// terminating error. See about_EtcdHa_Operations.</para>

@@ -44,6 +44,14 @@ public sealed class UninstallEtcdClusterCommand : ProcedureCommand
     [Parameter, Duration(1, 3600)]
     public TimeSpan StopTimeout { get; set; } = TimeSpan.FromSeconds(90);
 
+    /// <summary>
+    /// The name of the cluster. It is required while an API server uses the cluster. If the topology has no name, specify the member names,
+    /// separated by commas.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
+    [ArgumentCompleter(typeof(ClusterNameCompleter))]
+    public string[]? ClusterName { get; set; }
+
     /// <summary>Continues even if the remaining members lose their quorum.</summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
@@ -78,5 +86,9 @@ public sealed class UninstallEtcdClusterCommand : ProcedureCommand
         => new UninstallRequest(members, EndsCluster: true);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new UninstallProcedure(context, new(members, EndsCluster: true)) { ForgetsIdentity = ForgetIdentity };
+        => new UninstallProcedure(context, new(members, EndsCluster: true))
+        {
+            ForgetsIdentity = ForgetIdentity,
+            ClusterName = ClusterName is null ? null : string.Join(',', ClusterName),
+        };
 }

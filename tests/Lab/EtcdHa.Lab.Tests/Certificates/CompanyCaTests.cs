@@ -39,6 +39,19 @@ public sealed class CompanyCaTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void A_nightly_renewal_fails_while_due_certificates_wait_for_the_signature_of_the_CA()
+    {
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        File.Delete(folder.Staging + "/pki/etcd/ca.key");
+        folder.Succeed("T | New-EtcdCertificateRequest -Reissue");
+        folder.Succeed("T | Update-EtcdCertificate -Within 30d");
+
+        Assert.Equal("RenewalAwaitsSignature", folder.ErrorOf("T | Update-EtcdCertificate -Within 400d"));
+
+        Assert.NotEmpty(Directory.GetFiles(folder.Staging, "*.csr", SearchOption.AllDirectories));
+    }
+
+    [LabFact]
     public void The_first_host_gets_the_CA_key_even_if_another_member_is_copied_and_started_first()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
