@@ -449,6 +449,7 @@ internal sealed class ClusterFactsReader(
             Topology = staged,
             TopologyPath = folder.TopologyPath,
             Record = folder.Record,
+            SeenSettings = SeenSettings.Read(folder),
             LostHosts = LostHost.ParseLines(folder.Files.ReadText(folder.LostHostsPath)),
             RestoreSource = folder.RestoreSource is { } source && File.Exists(source.Path) ? source : null,
             CaPath = folder.CaCertificatePath,

@@ -124,6 +124,12 @@ internal sealed class ClusterGuard(
             TopologyStore.RecordIdentity(topology, stagingPath, Topology.ClusterId!, Topology.ClusterUid!, run.Log.Warning);
         }
 
+        // The topology has a colleague's settings, so a later edit of them is the operator's own.
+        if (FreshnessRule.RecordedSettings(Facts) is { } settings && FreshnessRule.UnseenSettings(Facts).Count == 0)
+        {
+            ClusterRecorder.StageIfWritable(() => SeenSettings.Write(new(stagingPath), settings));
+        }
+
         if (request.Operation is not (ClusterOperation.Restore or ClusterOperation.Auxiliary))
         {
             foreach (HostFacts host in UnfinishedRule.WithFinishedRestore(Facts))

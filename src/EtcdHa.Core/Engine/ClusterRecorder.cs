@@ -51,6 +51,57 @@ internal static class ClusterRecorder
         }
     }
 
+    /// <summary>Records the topology's settings on the locked hosts and in the staging folder. A failure is only a warning.</summary>
+    public static async Task RecordSettingsAsync(ClusterContext context, CancellationToken cancellationToken)
+    {
+        if (context.Topology.ClusterUid is null)
+        {
+            return;
+        }
+
+        var record = SettingsRecord.Of(context.Topology);
+        IEnumerable<EtcdMember> outdated = context.Topology.Members.Where(
+            member => context.Hosts.LockedSession(member) is not null && context.Facts.HostOf(member)?.AppliedSettings.Record != record);
+        try
+        {
+            await RunAsync(context, outdated, "record the applied settings", record.WriteScript, cancellationToken);
+            SeenSettings.Write(context.Staging, record);
+        }
+        catch (EtcdHaException e)
+        {
+            context.Events.Warning($"The applied settings were not recorded. {e.Message}");
+        }
+    }
+
+    /// <summary>
+    /// Raises the revision in the staging folder's record to one that all members have reached, so that a later loss shows. For commands
+    /// that change no host.
+    /// </summary>
+    /// <param name="first">The record to begin with if the folder has none; null to write nothing then.</param>
+    public static void StageRevision(StagingFolder folder, IReadOnlyList<EtcdEndpointHealth> rows, ClusterRecord? first = null)
+        => StageIfWritable(() =>
+        {
+            if ((folder.Record ?? first) is { Timeline.IsOpen: false } record
+                && rows.All(row => row.Healthy && row.ClusterId == record.ClusterId)
+                && rows.Min(row => row.Revision) is { } revision && revision > Math.Max(record.Revision, KnownRevision.Empty))
+            {
+                Stage(folder, record with { Revision = revision });
+            }
+        });
+
+    /// <summary>Ignores a failure, because a monitor or a nightly job may have only read access to the staging folder.</summary>
+    public static void StageIfWritable(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (EtcdStagingException)
+        {
+            // The next command with write access records it.
+        }
+    }
+
     /// <summary>
     /// Returns the history from which a record is made. A host outside the quorum counts only with its record of the running cluster ID:
     /// its other records may be from another side of a split, and must not spread to the side that the operator keeps.
@@ -142,16 +193,9 @@ internal static class ClusterRecorder
             return;
         }
 
-        try
-        {
-            bool hasKey = facts.UidKeys.Values.All(facts.History.HasOwnUid);
-            ClusterRecord record = new(found.Timeline, uid, found.Revision) { HasUidKey = hasKey };
-            Stage(new(facts.Staged.Path), record);
-        }
-        catch (EtcdStagingException)
-        {
-            // Monitoring may have only read access.
-        }
+        bool hasKey = facts.UidKeys.Values.All(facts.History.HasOwnUid);
+        ClusterRecord record = new(found.Timeline, uid, found.Revision) { HasUidKey = hasKey };
+        StageIfWritable(() => Stage(new(facts.Staged.Path), record));
 
         bool IsShownWithout(HostFacts host) => (facts with { Hosts = [.. facts.Hosts.Where(h => h != host)] }).Break is not null;
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;
@@ -16,7 +17,8 @@ internal sealed class Runner
 
     private readonly ConcurrentQueue<Failure> _failures = [];
     private readonly ConcurrentQueue<object> _details = [];
-    private readonly ConcurrentDictionary<string, bool> _warnings = [];
+    private readonly ConcurrentQueue<Message> _warnings = [];
+    private readonly ConcurrentDictionary<string, bool> _warningsByHost = [];
     private readonly ClusterContext _context;
 
     private EtcdPhase[] _phases = [];
@@ -39,9 +41,10 @@ internal sealed class Runner
             // all hosts in one warning, which each host's step then repeats.
             Warning = text =>
             {
-                string[] unseen = [.. SameCause.Split($"{text}").Where(part => _warnings.TryAdd(part, true))];
+                string[] unseen = [.. SameCause.Split($"{text}").Where(part => _warningsByHost.TryAdd(part, true))];
                 if (unseen.Length > 0)
                 {
+                    _warnings.Enqueue(text);
                     context.Events.Warning(text);
                 }
             },
@@ -104,7 +107,7 @@ internal sealed class Runner
             return EtcdRunOutcome.Refused;
         }
 
-        PlanPrompt prompt = PlanPrompt.Of(shown, _context, [.. _warnings.Keys]);
+        PlanPrompt prompt = PlanPrompt.Of(shown, _context, [.. _warnings]);
         if (!await _context.Run.Timer.AskAsync(() => confirm(prompt)))
         {
             return AddLeftOut(shown) || _stopping > 0 ? EtcdRunOutcome.Refused : null;
@@ -230,6 +233,11 @@ internal sealed class Runner
         if (_stopping == 0 && _context.Guard?.Request.InstallsMembers == true)
         {
             await ClusterRecorder.UpdateAsync(_context.With(procedure.Topology), cancellationToken);
+        }
+
+        if (_failures.IsEmpty && _context.Guard?.Request.Operation == ClusterOperation.Install)
+        {
+            await ClusterRecorder.RecordSettingsAsync(_context.With(procedure.Topology), cancellationToken);
         }
 
         AddLeftOut(plan);

@@ -9,13 +9,19 @@ namespace EtcdHa.Core.Host;
 /// <param name="Schedule">Null if the host has no backup timer.</param>
 internal sealed record AppliedSettings(bool HasCaKey, EtcdBackupScheduleSettings? Schedule)
 {
+    /// <summary>Null if no installation has recorded its settings on the host.</summary>
+    public SettingsRecord? Record { get; init; }
+
     public static AppliedSettings None { get; } = new(HasCaKey: false, Schedule: null);
 
     public static HostQuery<AppliedSettings> Query(EtcdTopology topology, EtcdMember member)
     {
         string key = member.PathOf(topology, KubeadmCertificates.CaKeyFile);
         return new(
-            $"[ ! -f {PosixShell.Quote(key)} ] || echo 'has-ca-key|'\n{BackupTimerState.SettingsScript}",
-            answer => new(answer.Value("has-ca-key") is not null, BackupTimerState.ReadSettings(answer)));
+            $"[ ! -f {PosixShell.Quote(key)} ] || echo 'has-ca-key|'\n{SettingsRecord.Script}{BackupTimerState.SettingsScript}",
+            answer => new(answer.Value("has-ca-key") is not null, BackupTimerState.ReadSettings(answer))
+            {
+                Record = SettingsRecord.Read(answer),
+            });
     }
 }

@@ -3,6 +3,7 @@ using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
@@ -51,6 +52,7 @@ internal static class FreshnessRule
             .. RelevantMemberDifferences(facts, request),
             .. CaKeyDifferences(facts, request.Operation),
             .. ScheduleDifferences(facts, request),
+            .. SettingDifferences(facts, request.Operation),
         ];
         if (request.InstallsMembers)
         {
@@ -106,6 +108,7 @@ internal static class FreshnessRule
             .. NewerCertificates(facts, Install),
             .. CaKeyDifferences(facts, Install),
             .. ScheduleDifferences(facts, new(Install, [])),
+            .. SettingDifferences(facts, Install),
             .. FurtherCas(facts),
         ];
         if (Versions(facts, facts.Members) is var (running, desired) && desired < running && IsAgreed(facts, running))
@@ -114,6 +117,36 @@ internal static class FreshnessRule
         }
 
         return newer;
+    }
+
+    /// <summary>Returns the settings that most hosts have recorded for this cluster; null if they have not.</summary>
+    public static SettingsRecord? RecordedSettings(ClusterFacts facts)
+        => facts.Claim(facts.Members, host => host.AppliedSettings.Record) is { IsMajority: true, Value: { } record }
+            && record.Uid == facts.Identity.Uid ? record : null;
+
+    /// <summary>Returns the names of the settings that another folder has applied, and that the topology would overwrite.</summary>
+    public static IReadOnlyList<string> UnseenSettings(ClusterFacts facts)
+    {
+        if (RecordedSettings(facts) is not { } applied)
+        {
+            return [];
+        }
+
+        SettingsRecord seen = facts.Staged.SeenSettings is { } saved && saved.Uid == applied.Uid
+            ? saved
+            : SettingsRecord.Of(facts.Staged.Topology ?? facts.Topology);
+        return applied.OverwrittenBy(facts.Topology, seen);
+    }
+
+    // While a member is down, the same commands may be the recovery, and a setting must not block that.
+    private static IEnumerable<string> SettingDifferences(ClusterFacts facts, ClusterOperation operation)
+    {
+        bool appliesSettings = operation is Install or CopyFiles or ConfigureKubelet or AddMember;
+        if (appliesSettings && facts.IsComplete && UnseenSettings(facts) is [_, ..] names)
+        {
+            yield return $"someone has applied a later topology, with another {TerminalText.List(names, 5)} "
+                + "(if version control has that topology, update your file from there instead)";
+        }
     }
 
     private static EtcdClusterException StaleError(ClusterFacts facts, string newer)

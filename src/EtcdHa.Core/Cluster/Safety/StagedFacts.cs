@@ -32,6 +32,9 @@ internal sealed record StagedFacts(string Path)
     /// <summary>The revision that a command from this folder has last seen; null if none has.</summary>
     public ClusterRecord? Record { get; init; }
 
+    /// <summary>The hosts' settings as this folder has last seen them; null if it has not.</summary>
+    public SettingsRecord? SeenSettings { get; init; }
+
     public IReadOnlyList<LostHost> LostHosts { get; init; } = [];
 
     /// <summary>The snapshot of the last restore from this folder; null unless that file still exists.</summary>

@@ -94,6 +94,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     private const string ControlPlaneSet = "ControlPlane";
 
     private readonly List<FleetCluster> _clusters = [];
+    // The operator's topology file, by staging folder.
+    private readonly Dictionary<string, string> _files = [];
     private readonly HashSet<string> _builtFolders = [];
     private SshConnectionLease? _connections;
     private FleetOptions? _options;
@@ -262,6 +264,11 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
                 ImportedStaging.RequireEmptyOrImported(staging);
             }
 
+            if (Topology is { Path: { } file } && !TopologyStore.IsStagedCopy(Topology))
+            {
+                _files[staging] = file;
+            }
+
             _clusters.Add(new(given, given.Members, staging));
         });
     }
@@ -356,25 +363,25 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             CryptographicOperations.ZeroMemory(key);
         }
 
+        EtcdMember[] inspected = [.. topology.Members.Where(m => found.Certificates.MemberCertificates.ContainsKey(m.Name))];
+        await using var imported = new ClusterWork(
+            topology, inspected, staging, ThrottleLimit, "Comparing the hosts with the topology", pipeline, connector, targets);
+        await ImportedRecords.StageAsync(imported.Context, found, inspected, cancellationToken);
         if (refreshes)
         {
             TopologyStore.UpdateFile(topology, staging, file => file.WithHostStateOf(topology), pipeline.WriteWarning);
-            pipeline.WriteObject(topology);
+            pipeline.WriteObject(WithOperatorsFile(topology, staging));
             ReportDeclined(pipeline, found, isUnattended);
             return;
         }
 
-        topology = topology with { Path = new StagingFolder(staging).TopologyPath };
         if (topology.ManagedBy == EtcdManager.EtcdHa)
         {
-            EtcdMember[] inspected = [.. topology.Members.Where(m => found.Certificates.MemberCertificates.ContainsKey(m.Name))];
-            await using var imported = new ClusterWork(
-                topology, inspected, staging, ThrottleLimit, "Comparing the hosts with the topology", pipeline, connector, targets);
             WarnOfDifferences(pipeline, await new ClusterComparer(imported.Context) { SkipsMembers = true }
                 .CompareAsync(imported.Request(new()), cancellationToken));
         }
 
-        pipeline.WriteObject(topology);
+        pipeline.WriteObject(WithOperatorsFile(topology with { Path = new StagingFolder(staging).TopologyPath }, staging));
 
         // -SharePassword also covers a password that is typed later.
         bool GetsPassword(EtcdMember member) => SharePassword
@@ -401,6 +408,18 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             isUnattended = answer is null;
             return answer == true;
         }
+    }
+
+    // Later commands save their changes in the result's file, and the team shares the file that the operator has named.
+    private EtcdTopology WithOperatorsFile(EtcdTopology topology, string staging)
+    {
+        if (!_files.TryGetValue(staging, out string? file))
+        {
+            return topology;
+        }
+
+        EtcdTopology named = topology with { Path = file, KeptStagingPath = null };
+        return MemberCommand.DefaultStagingOf(named) == staging ? named : named with { KeptStagingPath = staging };
     }
 
     private static void ReportDeclined(IPipeline pipeline, ImportedCluster found, bool isUnattended)

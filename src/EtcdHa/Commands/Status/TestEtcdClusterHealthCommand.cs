@@ -37,9 +37,9 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet connects directly. If a member does not answer that way, it uses an SSH tunnel to the member's host, and the From
 /// property names that host. Behind a jump host, the tunnel comes first. Use -From to test the connections from one host, such as a control
 /// plane host, to every member. No tunnel opens a listening port on the workstation.</para>
-/// <para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs
-/// differ, the cmdlet writes a warning, which alone does not make the endpoint unhealthy. The likely causes are that the member has data
-/// from an older cluster, or that members were removed after the cluster was created.</para>
+/// <para>A member whose cluster ID is not the topology's clusterId is unhealthy. Without that field, the cmdlet compares the ID with the
+/// one that Get-EtcdMemberIdentity computes, and only warns. The likely causes are that the member has data from an older cluster, or that
+/// members were removed after the cluster was created.</para>
 /// <para>A member reports its member ID and cluster ID only while its cluster has a leader. For example, a single member that is left over
 /// from an older, larger cluster cannot elect a leader, so its row shows neither ID.</para>
 /// <para>A learner is a non-voting member that is still copying the cluster's data. A learner counts as healthy while it follows a leader.
@@ -53,7 +53,7 @@ namespace EtcdHa.Commands;
 /// a member is stopped or not installed, too few members are left for a quorum, an alarm is active, a certificate is rejected, or a member
 /// belongs to another cluster.</para>
 /// <para>The first time that the cmdlet finds a new cluster with a quorum, it saves clusterId and clusterUid in the topology file and in
-/// the staging folder, and shows the next steps. It changes nothing else.</para>
+/// the staging folder, and shows the next steps. Later, it saves the cluster's revision in the staging folder. It changes no host.</para>
 /// <para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the
 /// cmdlet returns one Boolean instead of both.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
@@ -261,6 +261,11 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
             }
 
             RecordFirstBuilds(rows, pipeline);
+            foreach (IGrouping<string, EtcdEndpointHealth> cluster in rows.GroupBy(row => row.StagingPath!))
+            {
+                ClusterRecorder.StageRevision(new(cluster.Key), [.. cluster]);
+            }
+
             EtcdEndpointHealth[] all = HealthCoverage.Complete(Explained([.. rows]), FailedEarlier, pipeline);
             Report(all, watches, FutileWaitError(rows, obstacles), pipeline);
         }
