@@ -287,4 +287,7 @@ public enum EtcdFindingId
 
     /// <summary>Secrets are encrypted with a key that a running API server has, and that its file no longer has.</summary>
     EncryptionKeyOnlyInMemory,
+
+    /// <summary>A host copies its scheduled backups to other storage without encryption. Whoever can read them has every Secret.</summary>
+    BackupCopyUnencrypted,
 }

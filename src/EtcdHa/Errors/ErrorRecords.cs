@@ -57,6 +57,7 @@ internal static class ErrorRecords
             [EtcdError.StagingPathIsKubernetesDirectory] = ErrorCategory.InvalidData,
             [EtcdError.StagingFolderOwnerMismatch] = ErrorCategory.InvalidData,
             [EtcdError.StagingFolderWorldWritable] = ErrorCategory.InvalidData,
+            [EtcdError.StagingHasLastCopy] = ErrorCategory.InvalidOperation,
             [EtcdError.StagingFolderShared] = ErrorCategory.InvalidData,
             [EtcdError.StagingFolderNotEmpty] = ErrorCategory.ResourceExists,
             [EtcdError.StagingMemberNameInvalid] = ErrorCategory.InvalidData,

@@ -91,6 +91,7 @@ internal static class Runbooks
         [BackupUnverified] = new("Backup"),
         [BackupOfCopy] = new("RestoreDrill"),
         [BackupNotCopied] = new("OffsiteBackup"),
+        [BackupCopyUnencrypted] = new("OffsiteBackup"),
         [PermissionDenied] = new("Findings"),
         [HostLocked] = new("Operations"),
         [QueriedThroughSsh] = new("Ssh"),

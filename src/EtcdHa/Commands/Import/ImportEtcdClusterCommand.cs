@@ -69,14 +69,13 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Re-create a lost staging folder</summary>
-/// <code>Import-EtcdCluster ./etcd.yaml -StagingPath ./found-again -IncludeCaKey</code>
-/// <para>Rebuilds the staging folder from the hosts, except for the members' private keys.</para>
+/// <code>Import-EtcdCluster ./etcd.yaml -StagingPath ./found-again</code>
+/// <para>Rebuilds the staging folder from the hosts, except for the private keys.</para>
 /// </example>
 /// <example>
 /// <summary>Refresh a stale topology file and staging folder</summary>
 /// <code>Import-EtcdCluster ./etcd.yaml -Refresh</code>
-/// <para>Updates etcd.yaml and the etcd-staging folder in the same directory. After a CA rotation, add -IncludeCaKey to copy the new CA
-/// key.</para>
+/// <para>Updates etcd.yaml and the etcd-staging folder in the same directory.</para>
 /// </example>
 /// <example>
 /// <summary>List the control plane hosts</summary>

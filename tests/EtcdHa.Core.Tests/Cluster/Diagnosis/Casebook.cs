@@ -203,6 +203,7 @@ internal static class Casebook
         ["unfinished: operation of a newer version"] = () => Healthy.WithHosts(h => h with { Operations = [new UnknownRecord("Future")] }),
         ["unfinished: operation of a newer version, and no quorum"]
             = () => External(Up, Stopped, Stopped).WithHosts(h => h with { Operations = [new UnknownRecord("Future")] }),
+        ["unencrypted copies of the backups"] = () => WithBackupScript(BackupScript.Revision, new() { Command = "rclone" }),
         ["backup script of an older version"] = () => WithBackupScript(BackupScript.Revision - 1),
         ["backup script of a newer version"] = () => WithBackupScript(BackupScript.Revision + 1),
         ["unfinished: repair"] = () => ModelFacts.Of(new([Up, Up, Blank with { Role = Role.Learner }], Unfinished.Repair)),
@@ -385,9 +386,9 @@ internal static class Casebook
             FileChecks = [DetailedFacts.File(Healthy, host, "/etc/kubernetes/pki/etcd/peer.key", "the mode is 0644, not 0600")],
         });
 
-    private static ClusterFacts WithBackupScript(int revision)
+    private static ClusterFacts WithBackupScript(int revision, EtcdBackupCopySettings? copy = null)
     {
-        EtcdBackupScheduleSettings schedule = new();
+        EtcdBackupScheduleSettings schedule = new() { Copy = copy };
         BackupTimerState timer = new(IsEnabled: true, HasFailed: false, null, []) { Settings = schedule, ScriptRevision = revision };
         ClusterFacts facts = Healthy with { Topology = Healthy.Topology with { BackupSchedule = schedule } };
         return facts.WithHosts(h => h with { BackupTimer = timer, AppliedSettings = h.AppliedSettings with { Schedule = schedule } });

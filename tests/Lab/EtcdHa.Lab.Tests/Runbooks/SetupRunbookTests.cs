@@ -76,6 +76,8 @@ public sealed class SetupRunbookTests(OwnClusters clusters) : RunbookTest(cluste
         Assert.True(Succeed($"Test-EtcdClusterHealth ./etcd.yaml -From ubuntu@{ControlPlane.Address} -Client ApiServer -Quiet")
             .As<bool>()
             .Single());
+        Assert.Empty(Directory.GetFiles(Workstation.Staging, "*.key", SearchOption.AllDirectories));
+        Succeed("Import-EtcdCluster ./etcd.yaml -IncludeCaKey");
         Assert.Equal(["ca.key"], Directory.GetFiles(Workstation.Staging, "*.key", SearchOption.AllDirectories).Select(Path.GetFileName));
         Assert.Equal(processes, Members.Select(host => host.Root("pgrep -x etcd")));
     }
