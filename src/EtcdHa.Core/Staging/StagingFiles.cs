@@ -9,10 +9,9 @@ namespace EtcdHa.Core.Staging;
 /// then renamed atomically. Files are not synced to disk, so a file may be empty after a power loss. The next cmdlet that reads such a file
 /// reports the problem.
 /// </summary>
-/// <param name="isIgnoredByGit">Whether the folder gets a .gitignore before any file is written.</param>
+/// <param name="isIgnoredByGit">Whether to call <see cref="WriteGitIgnore"/> before any file is written.</param>
 internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 {
-    private const string GitIgnore = "# Written by EtcdHa. This folder holds private keys and snapshots.\n*\n";
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode Readable = Private | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
     private const UnixFileMode PrivateFolder = Private | UnixFileMode.UserExecute;
@@ -23,25 +22,33 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     /// </summary>
     public const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
-    // Serializes the writing of .gitignore, because the files of several members are written in parallel.
-    private static readonly object GitIgnoreLock = new();
+    // The wildcard after "key" covers the temporary file of an interrupted write.
+    private static readonly string[] SecretNames = ["/pki/etcd/*.key*", "/*/pki/**/*.key*", GitIgnore.SafetySnapshotNames];
 
-    private string GitIgnorePath => Path.Combine(root, ".gitignore");
+    // The first of several parallel writes decides whether the folder was empty.
+    private static readonly Lock GitIgnoreLock = new();
 
-    /// <summary>Keeps an existing file.</summary>
-    public void WriteGitIgnore()
+    public string GitIgnorePath => Path.Combine(root, GitIgnore.FileName);
+
+    /// <summary>Hides a new folder from git. In a folder that has other files, hides only the keys and the snapshots.</summary>
+    public void WriteGitIgnore() => Guard(root, () =>
     {
         lock (GitIgnoreLock)
         {
-            if (!Path.Exists(GitIgnorePath))
-            {
-                WriteAtomically(GitIgnorePath, Encoding.UTF8.GetBytes(GitIgnore), secret: false, overwrite: true);
-            }
+            CreateFolder(root);
+            bool isNew = Directory.EnumerateFileSystemEntries(root)
+                .All(entry => Path.GetFileName(entry) is StagingLock.FileName or WorkstationJournal.FileName);
+            GitIgnore.Add(root, isNew ? [GitIgnore.Everything] : SecretNames);
+            return true;
         }
-    }
+    });
 
-    /// <summary>Deletes the .gitignore only if EtcdHa wrote it. Returns the deleted paths.</summary>
-    public IReadOnlyList<string> DeleteGitIgnore() => ReadText(GitIgnorePath) == GitIgnore ? Delete(GitIgnorePath) : [];
+    /// <summary>Deletes the .gitignore only if EtcdHa wrote it, and it hides nothing anymore. Returns the deleted paths.</summary>
+    public IReadOnlyList<string> DeleteGitIgnore()
+    {
+        bool isAlone = Entries(root).All(entry => Path.GetFileName(entry) is GitIgnore.FileName or StagingLock.FileName);
+        return isAlone && ReadText(GitIgnorePath) == $"{GitIgnore.Header}{GitIgnore.Everything}\n" ? Delete(GitIgnorePath) : [];
+    }
 
     /// <summary>Returns a file's bytes; null if the file does not exist.</summary>
     public byte[]? Read(string path) => Guard(path, () =>
@@ -146,12 +153,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     public void MoveInto(string path, string folder) => Guard(path, () =>
     {
         CheckFolders(Path.GetDirectoryName(path)!);
-        if (!Directory.Exists(folder))
-        {
-            CreatePrivateFolder(folder);
-            new StagingFiles(folder).WriteGitIgnore();
-        }
-
+        new StagingFiles(folder).WriteGitIgnore();
         Directory.Move(path, Path.Combine(folder, Path.GetFileName(path)));
         return true;
     });
@@ -208,6 +210,9 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     public static FileStream CreatePrivate(string path) => OperatingSystem.IsWindows()
         ? WindowsAccess.CreateFile(path)
         : Open(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, Private);
+
+    /// <summary>Opens or creates a file that is no secret, and locks it.</summary>
+    public static FileStream OpenToEdit(string path) => Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, Readable);
 
     /// <summary>Creates a folder that only its owner can open. Missing parent folders get the default permissions.</summary>
     public static void CreatePrivateFolder(string folder)

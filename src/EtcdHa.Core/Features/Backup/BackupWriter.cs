@@ -28,8 +28,10 @@ internal static class BackupWriter
         bool isSaved = false;
         try
         {
-            SnapshotFile.CreateFolder(folder);
             StagingFiles.CreatePrivateFolder(part);
+
+            // The rule stays in the backup's folder, whose manifests may contain secrets too.
+            GitIgnore.Add(part, GitIgnore.Everything);
             EtcdBackup backup = await save(part);
             EtcdCompression compression =
                 BackupFiles.CompressionOf(path) is { } named and not EtcdCompression.None ? named : defaultCompression;
@@ -107,7 +109,7 @@ internal static class BackupWriter
             RequireNotExists(files);
             FileRetry.MoveFolder(part, files.Folder);
             snapshot = Path.Combine(files.Folder, name);
-            FileRetry.Move(snapshot, target);
+            SnapshotFile.Move(snapshot, target);
             return files;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or EtcdStagingException)

@@ -2,7 +2,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Opens and writes snapshot files. A file is written atomically, and only the owner can read it.</summary>
+/// <summary>Opens and writes snapshot files. A file is written atomically, only the owner can read it, and git ignores it.</summary>
 internal static class SnapshotFile
 {
     /// <summary>Opens a file that may come from the backup storage. A pipe or a device, which would never end, is read as empty.</summary>
@@ -25,9 +25,10 @@ internal static class SnapshotFile
 
             if (createsFolder)
             {
-                CreateFolder(Path.GetDirectoryName(path)!);
+                Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             }
 
+            GitIgnore.AddFile(part);
             await WriteOrDeleteAsync(part, write, check);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -37,7 +38,7 @@ internal static class SnapshotFile
 
         try
         {
-            FileRetry.Move(part, path);
+            Move(part, path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -45,14 +46,11 @@ internal static class SnapshotFile
         }
     }
 
-    /// <summary>Creates a folder for snapshots that git ignores. An existing folder is the operator's, and is left as it is.</summary>
-    public static void CreateFolder(string folder)
+    /// <summary>Gives a complete snapshot its final path.</summary>
+    public static void Move(string temporary, string target)
     {
-        if (!Directory.Exists(folder))
-        {
-            Directory.CreateDirectory(folder);
-            File.WriteAllText(Path.Combine(folder, ".gitignore"), "# Written by EtcdHa. Snapshots contain the cluster's secrets.\n*\n");
-        }
+        GitIgnore.AddFile(target);
+        FileRetry.Move(temporary, target);
     }
 
     /// <summary>The error for a complete snapshot that could not be moved to its final path. Its Subject is the temporary path.</summary>

@@ -62,7 +62,7 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
 
     /// <summary>
     /// The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files
-    /// are never overwritten. A missing folder is created, with a .gitignore file that keeps the backups out of git.
+    /// are never overwritten. A missing folder is created. A line in the .gitignore beside the backup keeps it out of git.
     /// </summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]

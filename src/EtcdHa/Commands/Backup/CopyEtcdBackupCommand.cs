@@ -42,7 +42,7 @@ public sealed class CopyEtcdBackupCommand : ClusterCommand
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>The folder for the backups. A missing folder is created, with a .gitignore file that keeps it out of git.</summary>
+    /// <summary>The folder for the backups. A missing folder is created. A line in its .gitignore keeps the backups out of git.</summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [Alias("LiteralPath"), ValidateNotNullOrEmpty]

@@ -40,7 +40,7 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Equal(Data, File.ReadAllBytes(backup.Path));
         string folder = Path.ChangeExtension(backup.Path, ".cluster");
         Assert.Equal(
-            ["backup.json", "ca.crt", "manifests/infra0.yaml", "manifests/infra1.yaml", "topology.yaml"],
+            [".gitignore", "backup.json", "ca.crt", "manifests/infra0.yaml", "manifests/infra1.yaml", "topology.yaml"],
             Directory.GetFiles(folder, "*", SearchOption.AllDirectories)
                 .Select(f => Path.GetRelativePath(folder, f))
                 .Order(StringComparer.Ordinal));
@@ -163,7 +163,8 @@ public sealed class ClusterBackupTests : IDisposable
             "SnapshotUnwritable",
             await RefusalAsync(cluster, Health(_ => throw new IOException("No space left on device")), _files["two.db"]));
         Assert.Equal(
-            ["one.cluster", "one.db"], Directory.GetFileSystemEntries(_files.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+            [".gitignore", "one.cluster", "one.db"],
+            Directory.GetFileSystemEntries(_files.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
     [Fact]

@@ -71,7 +71,7 @@ public sealed class EncryptedSnapshotTests : IDisposable
         Assert.Equal("SnapshotInvalid", await RefusalAsync(() => DecryptAsync("changed.cms", "out.db", "ops")));
         Assert.Equal("SnapshotDecryptionFailed", await RefusalAsync(() => DecryptAsync("cut.cms", "out.db", "ops")));
         Assert.Equal(
-            ["changed.cms", "cut.cms", "file.cms", "ops.crt", "ops.key"],
+            [".gitignore", "changed.cms", "cut.cms", "file.cms", "ops.crt", "ops.key"],
             Directory.GetFiles(_files.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 

@@ -39,7 +39,7 @@ public sealed class SnapshotDownloadTests : IDisposable
         Assert.Equal((Target, EtcdSnapshotIntegrity.Verified, 1), (read.Path, read.Integrity, read.Keys));
         Assert.Equal((saved.Length, saved.Length), reported[^1]);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, saved.UnixFileMode);
-        Assert.Equal([Target], Directory.GetFileSystemEntries(_folder.FullName));
+        Assert.Equal([".gitignore", Path.GetFileName(Target)], _folder.GetFileSystemInfos().Select(entry => entry.Name).Order());
         string status = await cluster.EtcdctlAsync("snapshot", "status", Target, "-w", "json");
         Assert.Contains("\"totalKey\":", status, StringComparison.Ordinal);
     }
@@ -53,7 +53,7 @@ public sealed class SnapshotDownloadTests : IDisposable
         var health = new FakeHealth { Snapshot = file => file.WriteAsync(new byte[length]).AsTask() };
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => SaveAsync(health));
         Assert.Equal("SnapshotCorrupt", error.ErrorId);
-        Assert.Empty(Directory.GetFileSystemEntries(_folder.FullName));
+        Assert.Equal([".gitignore"], _folder.GetFileSystemInfos().Select(entry => entry.Name));
     }
 
     [Fact]

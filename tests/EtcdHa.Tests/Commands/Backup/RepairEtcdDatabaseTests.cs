@@ -28,27 +28,6 @@ public sealed class RepairEtcdDatabaseTests : CommandTest
         Assert.Equal((EtcdSnapshotIntegrity.Salvaged, false), (alone.Integrity, alone.Passed));
     }
 
-    [Theory]
-    [InlineData("./backups", "backups")]
-    [InlineData("./new/backups/salvaged.db", "new/backups")]
-    public void A_backup_folder_that_the_cmdlet_creates_ignores_itself_in_git(string path, string folder)
-    {
-        Run($"Repair-EtcdDatabase -Source ./data -Path {path}");
-
-        Assert.Contains("*", File.ReadAllLines(Folder[$"{folder}/.gitignore"]));
-        Assert.Single(Directory.GetFiles(Folder.Path, ".gitignore", SearchOption.AllDirectories));
-    }
-
-    [Fact]
-    public void An_existing_folder_gets_no_gitignore()
-    {
-        Directory.CreateDirectory(Folder["backups"]);
-
-        Run(Repair);
-
-        Assert.Empty(Directory.GetFiles(Folder.Path, ".gitignore", SearchOption.AllDirectories));
-    }
-
     [Fact]
     public void The_findings_are_saved_beside_the_backup()
     {

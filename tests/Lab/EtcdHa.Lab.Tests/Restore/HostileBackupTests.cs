@@ -25,7 +25,7 @@ public sealed class HostileBackupTests(OwnClusters clusters) : RunbookTest(clust
             Install-EtcdCluster ./etcd.yaml -SkipPreflight -Confirm:$false
             Backup-EtcdCluster ./etcd.yaml ./offsite
             """);
-        Assert.Contains("*", File.ReadAllLines(Workstation.Folder + "/offsite/.gitignore"));
+        Assert.Contains("/*-????-??-??T??????Z-r*", File.ReadAllLines(Workstation.Folder + "/offsite/.gitignore"));
         Tamper(Assert.Single(Directory.GetDirectories(Workstation.Folder + "/offsite")));
         string rollback = "Restore-EtcdCluster -BackupPath ./offsite -ClusterName prod -Rollback -Destination ./new "
             + "-CaKeyPath ./etcd-staging/pki/etcd/ca.key";
