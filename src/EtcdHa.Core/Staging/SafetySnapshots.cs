@@ -46,9 +46,9 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
         return [.. others.OrderBy(IsAfterBreak).Skip(Kept - 1).SelectMany(folder.Files.Delete)];
     }
 
-    /// <summary>Deletes all snapshots, including partly downloaded ones.</summary>
+    /// <summary>Deletes all other snapshots, including partly downloaded ones.</summary>
     /// <returns>The deleted files.</returns>
-    public IReadOnlyList<string> Remove() => [.. Files().SelectMany(folder.Files.Delete)];
+    public IReadOnlyList<string> Remove(IEnumerable<string> kept) => [.. Files().Except(kept).SelectMany(folder.Files.Delete)];
 
     private static string Mark(string path, string suffix)
     {

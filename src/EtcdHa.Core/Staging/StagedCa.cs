@@ -69,8 +69,8 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     {
         if (topology.ClusterId is not null && !_files.Exists(_certificatePath) && !_files.Exists(_keyPath))
         {
-            string includeKey = topology.Members.Any(topology.HasCaKey) ? "-IncludeCaKey" : "";
-            CommandLine import = CommandText.WithStaging(topology, folder.Path, "Import-EtcdCluster", includeKey);
+            // Most commands need no CA key after the import. One that does then names the download in CaKeyMissing.
+            CommandLine import = CommandText.WithStaging(topology, folder.Path, "Import-EtcdCluster");
             throw new EtcdCertificateException(EtcdError.CaOfExistingCluster, topology, folder.Path, import);
         }
     }
@@ -128,6 +128,11 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
         bool keyChanged = !keepOldKey && ReplaceKey(key);
         bool certificateChanged = _files.WriteText(_certificatePath, certificates) != EtcdChange.Unchanged;
+        if (supplied.PublicKey is { } copied && !folder.CaKeyPaths.Concat(folder.MemberCaKeyPaths).Contains(supplied.KeySource))
+        {
+            LastCopies.RecordImport(folder, copied);
+        }
+
         EtcdChange status = EtcdChange.Unchanged;
         if (keyChanged || certificateChanged)
         {

@@ -50,6 +50,16 @@ internal sealed class StagingFolder
     public string CaKeyPath => CaPath(KubeadmCertificates.CaName, ".key");
     public string TopologyPath => Join(Path, "topology.yaml");
 
+    /// <summary>Has the SHA-256 of the public half of each CA key that the operator has imported.</summary>
+    public string ImportedKeysPath => CaPath("etcd/imported-keys", ".txt");
+
+    /// <summary>The possible keys of the current CA, of both CAs of a rotation, and of the retired CAs.</summary>
+    public IEnumerable<string> CaKeyPaths => CaPaths(".key");
+
+    /// <summary>EtcdHa never writes a CA key into a member's folder, but operators copy it there by hand.</summary>
+    public IEnumerable<string> MemberCaKeyPaths
+        => Files.Folders(Path).Select(folder => Join(folder, $"{CertificatesName}/{KubeadmCertificates.CaKeyFile}"));
+
     /// <summary>The file names of the retired CAs, without extension.</summary>
     public IEnumerable<string> RetiredCas => Files.Entries(Join(Path, $"{CertificatesName}/etcd"))
         .Select(file => "etcd/" + System.IO.Path.GetFileName(file).Split('.')[0])
@@ -222,22 +232,24 @@ internal sealed class StagingFolder
 
     /// <summary>
     /// Deletes the members' keys, including temporary files from interrupted writes, and the safety snapshots. Keys are recognized by their
-    /// file names. These include a member's ca.key, which EtcdHa never writes, but operators copy there by hand.
+    /// file names.
     /// </summary>
+    /// <param name="lastCopies">The files to keep; null for none.</param>
     /// <returns>The absolute paths of the deleted files.</returns>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another cmdlet is using the folder.</exception>
-    public IReadOnlyList<string> RemoveKeys(bool keepCaKey)
+    public IReadOnlyList<string> RemoveKeys(bool keepCaKey, LastCopies? lastCopies = null)
     {
         RefuseHostsFolder();
         using StagingLock? held = TakeLock();
-        return [.. MemberKeyPaths().Concat(keepCaKey ? [] : CaPaths(".key")).SelectMany(Files.Delete), .. Snapshots.Remove()];
+        IReadOnlyList<string> kept = lastCopies?.All ?? [];
+        return [.. MemberKeyPaths().Concat(keepCaKey ? [] : CaKeyPaths).Except(kept).SelectMany(Files.Delete), .. Snapshots.Remove(kept)];
     }
 
     /// <summary>Describes the private keys and the safety snapshots that the folder has.</summary>
     public string DescribeSecrets()
     {
         IReadOnlyList<string> snapshots = Snapshots.List();
-        string ca = CaPaths(".key").Any(Files.Exists) ? "the CA key" : "no CA key";
+        string ca = CaKeyPaths.Any(Files.Exists) ? "the CA key" : "no CA key";
         string names = snapshots.Count == 0 ? "" : $": {string.Join(", ", snapshots.Select(System.IO.Path.GetFileName))}";
         return $"{ca}, {Plural.Of(MemberKeyPaths().Count(Files.Exists), "member key")} and "
             + $"{Plural.Of(snapshots.Count, "safety snapshot")}{names}";
@@ -251,26 +263,28 @@ internal sealed class StagingFolder
     /// at such a path is deleted too. Other files are kept, and listed in the result.
     /// </summary>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another cmdlet is using the folder.</exception>
-    public StagingRemoval Remove()
+    /// <exception cref="EtcdStagingException"><c>StagingHasLastCopy</c>.</exception>
+    public StagingRemoval Remove(LastCopies? lastCopies = null)
     {
         RefuseHostsFolder();
         List<string> removed = [];
         List<string> remaining = [];
         using (TakeLock())
         {
+            lastCopies?.RequireNone();
             foreach (string folder in Files.Folders(Path))
             {
-                RemoveFrom(folder, removed, remaining);
+                RemoveFrom(folder, holdsCa: folder == Join(Path, CertificatesName), removed, remaining);
             }
 
             removed.AddRange(DeleteGenerated(TopologyPath));
             removed.AddRange(RecordPaths.SelectMany(Files.Delete));
             removed.AddRange(Files.Delete(Join(Path, WorkstationJournal.FileName)));
-            removed.AddRange(Snapshots.Remove());
+            removed.AddRange(Snapshots.Remove([]));
             removed.AddRange(Files.DeleteGitIgnore());
         }
 
-        remaining.AddRange(Files.Entries(Path).Except(remaining.Select(TopFolderOf)));
+        remaining.AddRange(Files.Entries(Path).Except([Files.GitIgnorePath, .. remaining.Select(TopFolderOf)]));
         if (removed.Count > 0 && Files.DeleteEmptyFolder(Path))
         {
             removed.Add(Path);
@@ -294,10 +308,10 @@ internal sealed class StagingFolder
     }
 
     /// <summary>Deletes the files of a member that was renamed or removed. The caller holds the folder's lock.</summary>
-    public void RemoveMember(EtcdMember member) => RemoveFrom(MemberFolder(member), [], []);
+    public void RemoveMember(EtcdMember member) => RemoveFrom(MemberFolder(member), holdsCa: false, [], []);
 
-    // Protects a machine's real /etc/kubernetes, whose files are in use.
-    private void RefuseHostsFolder()
+    /// <summary>Protects a machine's real /etc/kubernetes, whose files are in use.</summary>
+    public void RefuseHostsFolder()
     {
         bool hasHostsFiles = Directory.Exists(Join(Path, "manifests"))
             || KubeadmCertificates.LeafNames.Any(name => Files.Exists(Join(Path, $"{CertificatesName}/{name}.key")));
@@ -309,11 +323,10 @@ internal sealed class StagingFolder
 
     private StagingLock? TakeLock() => Directory.Exists(Path) ? StagingLock.Take(Path) : null;
 
-    private void RemoveFrom(string folder, List<string> removed, List<string> remaining)
+    private void RemoveFrom(string folder, bool holdsCa, List<string> removed, List<string> remaining)
     {
-        bool holdsCa = folder == Join(Path, CertificatesName);
         IEnumerable<string> certificates = CertificateFileNames().Select(name => Join(folder, name))
-            .Concat(holdsCa ? CaPaths(".crt", ".key", StagedRotation.Dropped, StagedRotation.LockedOut) : []);
+            .Concat(holdsCa ? CaPaths(".crt", ".key", StagedRotation.Dropped, StagedRotation.LockedOut).Append(ImportedKeysPath) : []);
         string[] gone =
         [
             .. DeleteGenerated(Join(folder, KubeadmConfigName)), .. DeleteGenerated(Join(folder, ManifestName)),

@@ -7,14 +7,12 @@ namespace EtcdHa.Core.Staging;
 /// <summary>A CA that the operator supplies to an import, a rotation or a restore. Disposing it releases the key.</summary>
 internal sealed class SuppliedCa : IDisposable
 {
-    private readonly string _keySource;
-
     /// <param name="certificates">One PEM block each.</param>
     /// <param name="keys">Null if the operator has named no key.</param>
     private SuppliedCa(string path, IReadOnlyList<string> certificates, PkiFile? keys, string keySource)
     {
         Path = path;
-        _keySource = keySource;
+        KeySource = keySource;
         if (keys is not null)
         {
             Key = StagingFolder.ParseKey(ChooseKey(certificates, keys), out CertificateKey? publicKey);
@@ -26,6 +24,9 @@ internal sealed class SuppliedCa : IDisposable
 
     /// <summary>The path of the certificate file.</summary>
     public string Path { get; }
+
+    /// <summary>The path of the key's file, or the parameter that had the key.</summary>
+    public string KeySource { get; }
 
     /// <summary>One PEM block each, starting with those of the key.</summary>
     public IReadOnlyList<string> Certificates { get; }
@@ -81,7 +82,7 @@ internal sealed class SuppliedCa : IDisposable
             else if (PublicKey is null)
             {
                 // The damaged certificate may be the lowest.
-                StagedCa.Refuse([new(EtcdError.CertificateUnreadable, problem!)], Path, _keySource);
+                StagedCa.Refuse([new(EtcdError.CertificateUnreadable, problem!)], Path, KeySource);
             }
         }
 
@@ -104,7 +105,7 @@ internal sealed class SuppliedCa : IDisposable
     /// <param name="isInUse">See <see cref="CertificateChecks.CheckCa"/>.</param>
     /// <exception cref="EtcdCertificateException">See <see cref="StagedCa"/>.</exception>
     public void RequireValid(string chosen, DateTimeOffset now, bool isInUse)
-        => StagedCa.Refuse(CertificateChecks.CheckCa(chosen, PublicKey, now, isInUse), Path, _keySource);
+        => StagedCa.Refuse(CertificateChecks.CheckCa(chosen, PublicKey, now, isInUse), Path, KeySource);
 
     /// <summary>Says which certificates were left out, and who has access.</summary>
     /// <param name="isNew">Whether the operator has not been warned about this CA before.</param>

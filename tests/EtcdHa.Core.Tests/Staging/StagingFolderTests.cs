@@ -32,7 +32,7 @@ public sealed class StagingFolderTests : IDisposable
 
         Assert.Equal(
             "StagingPathIsKubernetesDirectory", Assert.Throws<EtcdStagingException>(() => _staging.RemoveKeys(keepCaKey: false)).ErrorId);
-        Assert.Equal("StagingPathIsKubernetesDirectory", Assert.Throws<EtcdStagingException>(_staging.Remove).ErrorId);
+        Assert.Equal("StagingPathIsKubernetesDirectory", Assert.Throws<EtcdStagingException>(() => _staging.Remove()).ErrorId);
         Assert.All(files, name => Assert.True(File.Exists(Path.Combine(_staging.Path, name))));
     }
 
@@ -153,7 +153,7 @@ public sealed class StagingFolderTests : IDisposable
         Assert.Equal(
             [_temporary["staging/infra0/pki/etcd/mine.key"], _temporary["staging/notes.txt"], _temporary["staging/other"]],
             removal.Remaining);
-        Assert.Equal(foreign.Order(StringComparer.Ordinal), Files().Order(StringComparer.Ordinal));
+        Assert.Equal(foreign.Append(".gitignore").Order(StringComparer.Ordinal), Files().Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -169,6 +169,16 @@ public sealed class StagingFolderTests : IDisposable
                 .EnsureAsync(CertificateReplacement.None, default)).Status);
         Assert.Empty(_staging.Remove().Remaining);
         Assert.False(Directory.Exists(_staging.Path));
+    }
+
+    [Fact]
+    public async Task Removing_a_member_named_pki_keeps_the_CA()
+    {
+        await Fill();
+
+        _staging.RemoveMember(new EtcdMember("pki", "10.0.0.6"));
+
+        Assert.True(_staging.Ca.Read(Make.Now).HasKey);
     }
 
     [Integration]

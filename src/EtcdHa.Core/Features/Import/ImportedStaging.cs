@@ -268,8 +268,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
         CopyKey(key, folder.CaPath(retired, ".key"));
         _files.WriteText(folder.CaPath(retired, ".crt"), _files.ReadText(folder.CaPath(name, ".crt")) ?? "");
         _files.Delete(key);
-        warn($"{key} is not the key of the CA that the hosts use now. It was moved to {folder.CaPath(retired, ".key")}."
-            + (found.CaKey is null ? " To copy the current CA key from its host, run the command again with -IncludeCaKey." : ""));
+        warn($"{key} is not the key of the CA that the hosts use now. It was moved to {folder.CaPath(retired, ".key")}.");
     }
 
     private void CopyKey(string from, string to)

@@ -44,7 +44,7 @@ public sealed class StopAndSecretsTests : CommandTest
             "$topology | New-EtcdCertificateSet -Verbose -Debug",
             "$topology | New-EtcdCertificateSet -Reissue -Verbose -Debug",
             "$topology | Copy-EtcdMemberFiles -WhatIf -Verbose -Debug",
-            "Remove-EtcdStaging ./other -All -Confirm:$false -PassThru -Verbose -Debug",
+            "Remove-EtcdStaging ./other -All -AllowCaKeyLoss -Confirm:$false -PassThru -Verbose -Debug",
         ];
         var shown = new List<string>();
         foreach (ScriptResult result in scripts.Select(Session.Invoke))

@@ -33,7 +33,10 @@ public sealed class WhatIfTests : CommandTest
         { "Remove-EtcdBackup ./other -KeepLast 1", ".old.cluster.part", "Remove the files of an interrupted backup" },
         { "Remove-EtcdStaging ./other", "other", "Remove all private keys" },
         { "Remove-EtcdStaging ./other -KeepCaKey", "other", "Remove the members' private keys" },
-        { "Remove-EtcdStaging ./other -All", "other", "Remove configurations, certificates, private keys and safety snapshots" },
+        {
+            "Remove-EtcdStaging ./other -All -AllowCaKeyLoss", "other",
+            "Remove configurations, certificates, private keys and safety snapshots"
+        },
     };
 
     public static TheoryData<string, string> RemoteSteps => new()
@@ -119,7 +122,7 @@ public sealed class WhatIfTests : CommandTest
         Run(Stage);
         Run("Remove-EtcdStaging ./etcd-staging -KeepCaKey -Confirm:$false");
         Assert.Empty(Session.Host.Questions);
-        Run("Remove-EtcdStaging ./etcd-staging");
+        Run("Remove-EtcdStaging ./etcd-staging -AllowCaKeyLoss");
         string question = Assert.Single(Session.Host.Questions);
         Assert.Contains(Folder["etcd-staging"], question, StringComparison.Ordinal);
         Wording.Approve(question);

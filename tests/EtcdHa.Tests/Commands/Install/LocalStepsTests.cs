@@ -231,7 +231,7 @@ public sealed class LocalStepsTests : CommandTest
         string[] removed = All<string>("$topology | New-EtcdCertificateSet | Remove-EtcdStaging -KeepCaKey -PassThru -Confirm:$false");
         Assert.Equal(12, removed.Length);
         Assert.Equal(["pki/etcd/ca.key"], Files().Where(f => f.EndsWith(".key", StringComparison.Ordinal)));
-        Run("Remove-EtcdStaging ./etcd-staging -Confirm:$false");
+        Run("Remove-EtcdStaging ./etcd-staging -AllowCaKeyLoss -Confirm:$false");
         Assert.Equal(
             StagedFiles.Append(".gitignore").Where(f => !f.EndsWith(".key", StringComparison.Ordinal)).Order(StringComparer.Ordinal),
             Files());
@@ -242,9 +242,9 @@ public sealed class LocalStepsTests : CommandTest
     {
         Run(Stage);
         Folder.Write("etcd-staging/infra0/notes.txt", "mine");
-        string warning = Assert.Single(Run("Remove-EtcdStaging ./etcd-staging -All -Confirm:$false").Warnings);
+        string warning = Assert.Single(Run("Remove-EtcdStaging ./etcd-staging -All -AllowCaKeyLoss -Confirm:$false").Warnings);
         Assert.Contains("notes.txt", warning, StringComparison.Ordinal);
-        Assert.Equal(["infra0/notes.txt"], Files());
+        Assert.Equal([".gitignore", "infra0/notes.txt"], Files());
         File.Delete(Folder["etcd-staging/infra0/notes.txt"]);
     }
 

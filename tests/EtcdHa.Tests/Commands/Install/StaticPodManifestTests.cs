@@ -62,7 +62,7 @@ public sealed class StaticPodManifestTests : CommandTest
     public void Remove_EtcdStaging_All_deletes_the_manifests()
     {
         Run(Topology + " | New-EtcdStaticPodManifest");
-        Run("Remove-EtcdStaging -StagingPath ./etcd-staging -All -Confirm:$false");
+        Run("Remove-EtcdStaging -StagingPath ./etcd-staging -All -AllowCaKeyLoss -Confirm:$false");
 
         Assert.Empty(Folder.Tree());
     }

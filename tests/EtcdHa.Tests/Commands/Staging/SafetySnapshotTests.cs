@@ -29,14 +29,14 @@ public sealed class SafetySnapshotTests : CommandTest
         string own = Path.Combine(Folder["staging"], "snapshot-before-the-move.db");
         File.WriteAllText(own, "secrets");
         File.WriteAllText($"{_snapshot}.{Guid.NewGuid():N}.part", "secrets");
-        Session.Invoke("Remove-EtcdStaging staging -Confirm:$false").RequireNoErrors();
+        Session.Invoke("Remove-EtcdStaging staging -AllowSnapshotLoss -Confirm:$false").RequireNoErrors();
         Assert.Equal([own], Directory.GetFiles(Folder["staging"], "snapshot-*"));
     }
 
     [Fact]
     public void Safety_snapshots_are_removed_with_the_folder()
     {
-        Assert.Empty(Session.Invoke("Remove-EtcdStaging staging -All -Confirm:$false").RequireNoErrors().Warnings);
+        Assert.Empty(Run("Remove-EtcdStaging staging -All -AllowSnapshotLoss -Confirm:$false").Warnings);
         Assert.False(Directory.Exists(Folder["staging"]));
     }
 }
