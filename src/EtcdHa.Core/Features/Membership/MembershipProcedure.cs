@@ -30,6 +30,8 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     /// <summary>The topology before the change, with the ID that the running cluster reports.</summary>
     protected EtcdTopology Current => Context.Topology with { ClusterId = Context.Facts.Quorum.ClusterId };
 
+    private bool CanReissue => File.Exists(Context.Staging.CaKeyPath);
+
     protected static string SizeOf(EtcdTopology topology)
         => $"{topology.Members.Count} members, quorum {QuorumRule.MajorityOf(topology.Members.Count)}";
 
@@ -102,6 +104,9 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
             Pending =
             [
                 .. Change.OnWorkstation("update the topology"),
+                .. status == EtcdMembershipStatus.Removed && CanReissue
+                    ? Change.OnWorkstation($"delete the configuration, certificates and keys of {changed.Member}")
+                    : [],
                 .. Change.On(
                     desired.Members, $"update the file {MemberItems.KubeadmConfigPath} and, if installed, the backup timer",
                     "delete the record of the unfinished membership change"),
@@ -135,6 +140,30 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         : new($"{warning} The topology lists no control plane hosts. If API servers use this cluster, Copy-EtcdClientFiles adds their "
             + "hosts to the topology, so that Update-EtcdExternalConfig can update them.");
 
+    /// <summary>
+    /// Deletes the staged files of members that have left, because their keys still give full access to etcd. Without the CA key they
+    /// stay, because the members could not be added again.
+    /// </summary>
+    protected void DeleteStagedFiles(IEnumerable<EtcdMember> left)
+    {
+        if (!CanReissue)
+        {
+            return;
+        }
+
+        foreach (EtcdMember member in left)
+        {
+            try
+            {
+                Context.Staging.RemoveMember(member);
+            }
+            catch (EtcdStagingException e)
+            {
+                Context.Events.Warning($"The private keys of {member} were not deleted from the staging folder. {e.Message}");
+            }
+        }
+    }
+
     private void Report(RemainingTask task)
     {
         Context.Events.Warning(task.Warning);
@@ -152,6 +181,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         TopologyStore.UpdateFile(
             changed.Topology, Context.StagingPath, file => file.WithMemberOf(desired, changed.Member), Context.Events.Warning);
         Topology = desired;
+        DeleteStagedFiles(Context.Topology.Members.ExceptBy(desired.Members.Select(m => m.Name), m => m.Name));
         await OperationRecord.EndAsync(Context.Hosts, OperationKind.MemberChange, cancellationToken);
         if (Context.Guard is { Request.MayFinishUpgrade: true })
         {

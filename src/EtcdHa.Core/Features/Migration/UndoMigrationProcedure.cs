@@ -50,6 +50,7 @@ internal sealed class UndoMigrationProcedure(ClusterContext context, IReadOnlyLi
                     TopologyStore.UpdateFile(
                         original, Context.StagingPath, file => file with { Members = [.. file.Members.Where(IsOld)] },
                         Context.Events.Warning);
+                    DeleteStagedFiles(Topologies.New.ExceptBy(original.Members.Select(m => m.Name), m => m.Name));
                     return OperationRecord.EndAsync(Context.Hosts, OperationKind.Migration, token);
                 },
                 Verify = token => RequireHealthyAsync(original, original.Members, token),
