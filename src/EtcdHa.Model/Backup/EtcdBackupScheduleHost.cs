@@ -20,6 +20,9 @@ public sealed record EtcdBackupScheduleHost(EtcdMember Member, EtcdBackupSchedul
     /// <summary>When the copy command last succeeded on this host, in UTC; null if the host has copied no backup.</summary>
     public DateTimeOffset? LastCopy { get; init; }
 
+    /// <summary>Whether the host encrypts its copies for other storage; null if it has no copy command, or was not inspected.</summary>
+    public bool? IsCopyEncrypted { get; init; }
+
     /// <summary>The number of backups that this host has not copied to other storage yet.</summary>
     public int PendingCopies { get; init; }
 

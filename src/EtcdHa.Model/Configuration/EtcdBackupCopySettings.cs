@@ -20,6 +20,9 @@ public sealed record EtcdBackupCopySettings : ICompactJson
     /// <summary>The certificate, in PEM format, for which a snapshot is encrypted before it is copied; null for no encryption.</summary>
     public string? EncryptionCertificate { get; init => field = value is null ? null : value.ReplaceLineEndings("\n").Trim() + "\n"; }
 
+    /// <summary>Whether the operator has declined encryption. A new copy command needs this setting or a certificate.</summary>
+    public bool AllowUnencrypted { get; init; }
+
     /// <summary>Returns the command.</summary>
     public override string ToString() => Command;
 }

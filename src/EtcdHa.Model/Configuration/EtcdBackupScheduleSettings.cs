@@ -18,6 +18,12 @@ public sealed record EtcdBackupScheduleSettings : ICompactJson
     /// <summary>The number of days for which each host also keeps its newest backup. Days without a backup are not counted.</summary>
     public int KeepDaily { get; init; }
 
+    /// <summary>
+    /// Whether a host deletes the backups that only <see cref="KeepDaily"/> keeps, oldest first, if its disk lacks the room for a new
+    /// backup or for etcd's quota.
+    /// </summary>
+    public bool PruneDailyOnLowDisk { get; init; }
+
     /// <summary>The number of weeks for which each host also keeps its newest backup. Weeks without a backup are not counted.</summary>
     public int KeepWeekly { get; init; }
 

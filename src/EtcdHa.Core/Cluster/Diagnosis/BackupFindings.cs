@@ -91,6 +91,22 @@ internal static class BackupFindings
             $"the backup script on {Proposals.Names(hosts.Select(host => host.Member))} is from {age} version of EtcdHa", step);
     }
 
+    public static IEnumerable<Finding> FindUnencryptedCopies(ClusterFacts facts)
+    {
+        HostFacts[] hosts = [.. facts.OwnHosts.Where(host => host.AppliedSettings.Schedule?.Copy is { EncryptionCertificate: null })];
+        if (hosts.Length == 0)
+        {
+            yield break;
+        }
+
+        Proposal encrypt = facts.Commands.ScheduleBackups("Encrypt the future copies.")
+            .With("EncryptionCertificatePath", new Placeholder("certificate"))
+            .When(facts.Topology.BackupSchedule?.Copy is { EncryptionCertificate: null, AllowUnencrypted: false });
+        yield return new Finding(
+            BackupCopyUnencrypted, Info, null,
+            $"the backups on {Proposals.Names(hosts.Select(host => host.Member))} are copied to other storage without encryption", encrypt);
+    }
+
     public static IEnumerable<Finding> FindMissingBackups(ClusterFacts facts)
         => facts.Schedule is { } schedule ? DiagnoseSchedule(facts, schedule) : DiagnoseBackupFolders(facts);
 

@@ -80,6 +80,7 @@ internal static class ClusterDiagnosis
         // Backups, drift and notes
         BackupFindings.FindMissingBackups,
         BackupFindings.FindUnverifiedBackup,
+        BackupFindings.FindUnencryptedCopies,
         BackupFindings.FindScriptsOfOtherVersions,
         DataFindings.FindBackupsOfRestoredCopies,
         DriftFindings.FindDrift,

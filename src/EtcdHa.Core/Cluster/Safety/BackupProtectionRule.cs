@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>
 /// Keeps a topology from ending the off-site copies of the backups, or their encryption. A topology that lacks these settings may just be
-/// outdated, so only an explicit parameter removes them.
+/// outdated, so only an explicit parameter removes them. Copies without encryption also begin only on request.
 /// </summary>
 internal static class BackupProtectionRule
 {
@@ -20,11 +20,31 @@ internal static class BackupProtectionRule
             return Dropped(facts, request, _ => true, "copy their backups to other storage", "-CopyCommand");
         }
 
-        return desired.Copy.EncryptionCertificate is null && request.ScheduleEdit.EncryptionCertificate is not ""
-            ? Dropped(
-                facts, request, copy => copy.EncryptionCertificate is not null, "encrypt the copies of their backups",
-                "-EncryptionCertificatePath")
-            : null;
+        if (desired.Copy.EncryptionCertificate is not null || request.ScheduleEdit.EncryptionCertificate is "")
+        {
+            return null;
+        }
+
+        EtcdClusterException? dropped = Dropped(
+            facts, request, copy => copy.EncryptionCertificate is not null, "encrypt the copies of their backups",
+            "-EncryptionCertificatePath");
+        return dropped ?? NewPlainCopy(facts, request, desired.Copy);
+    }
+
+    private static EtcdClusterException? NewPlainCopy(ClusterFacts facts, ChangeRequest request, EtcdBackupCopySettings desired)
+    {
+        // A restore may find no host that could show the schedule, and must not fail because of a setting.
+        if (desired.AllowUnencrypted || request.Operation == ClusterOperation.Restore)
+        {
+            return null;
+        }
+
+        bool IsSame(EtcdBackupScheduleSettings? schedule)
+            => schedule?.Copy is { EncryptionCertificate: null } copy && copy.Command == desired.Command;
+        bool exists = facts.Hosts.Count == 0
+            ? IsSame(facts.Topology.BackupSchedule)
+            : facts.OwnHosts.Any(host => IsSame(host.AppliedSettings.Schedule));
+        return exists ? null : new(EtcdError.BackupEncryptionRequired, facts.Topology) { Subject = facts.Topology };
     }
 
     private static EtcdClusterException? Dropped(

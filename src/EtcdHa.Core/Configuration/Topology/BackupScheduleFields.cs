@@ -24,6 +24,7 @@ internal static class BackupScheduleFields
             TimeOfDay = ReadTimeOfDay(map),
             KeepLast = map.Number("keepLast") ?? defaults.KeepLast,
             KeepDaily = map.Number("keepDaily") ?? 0,
+            PruneDailyOnLowDisk = map.Boolean("pruneDailyOnLowDisk") ?? false,
             KeepWeekly = map.Number("keepWeekly") ?? 0,
             Copy = map.Map("copy", "backupSchedule.copy", TopologyFileFields.BackupCopy) is { } copy ? ReadCopy(copy) : null,
         };
@@ -46,6 +47,7 @@ internal static class BackupScheduleFields
 
         yaml.Number(2, "keepLast", schedule.KeepLast);
         yaml.Number(2, "keepDaily", schedule.KeepDaily.Unless(0));
+        yaml.Flag(2, "pruneDailyOnLowDisk", schedule.PruneDailyOnLowDisk ? true : null);
         yaml.Number(2, "keepWeekly", schedule.KeepWeekly.Unless(0));
         if (schedule.Copy is { } copy)
         {
@@ -54,6 +56,7 @@ internal static class BackupScheduleFields
             yaml.Text(4, "credentialsFile", copy.CredentialsFile);
             yaml.Duration(4, "timeout", copy.Timeout.Unless(new EtcdBackupCopySettings().Timeout));
             yaml.Text(4, "encryptionCertificate", copy.EncryptionCertificate);
+            yaml.Flag(4, "allowUnencrypted", copy.AllowUnencrypted ? true : null);
         }
     }
 
@@ -63,6 +66,7 @@ internal static class BackupScheduleFields
         CredentialsFile = copy.Text("credentialsFile"),
         Timeout = copy.Duration("timeout") ?? new EtcdBackupCopySettings().Timeout,
         EncryptionCertificate = copy.Text("encryptionCertificate"),
+        AllowUnencrypted = copy.Boolean("allowUnencrypted") ?? false,
     };
 
     private static TimeSpan? ReadTimeOfDay(YamlMapReader map)

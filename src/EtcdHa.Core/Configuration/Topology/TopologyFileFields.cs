@@ -20,9 +20,10 @@ internal static class TopologyFileFields
         "peerCertSANs", "extraArgs", "extraEnvs", "kubelet", "omitArgs", "patches",
     ];
 
-    public static readonly string[] BackupSchedule = ["interval", "timeOfDay", "keepLast", "keepDaily", "keepWeekly", "copy"];
+    public static readonly string[] BackupSchedule =
+        ["interval", "timeOfDay", "keepLast", "keepDaily", "pruneDailyOnLowDisk", "keepWeekly", "copy"];
 
-    public static readonly string[] BackupCopy = ["command", "credentialsFile", "timeout", "encryptionCertificate"];
+    public static readonly string[] BackupCopy = ["command", "credentialsFile", "timeout", "encryptionCertificate", "allowUnencrypted"];
 
     public static readonly string[] NameValue = ["name", "value"];
 

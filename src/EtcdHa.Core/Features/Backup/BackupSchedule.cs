@@ -56,6 +56,15 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
+    /// Returns the times and the retention that most hosts have, so that a topology without a schedule does not replace them with the
+    /// defaults. A copy command needs the confirmation of a refresh.
+    /// </summary>
+    public static EtcdBackupScheduleSettings? OnMostHosts(ClusterFacts facts)
+        => facts.Claim(facts.OwnHosts, host => host.AppliedSettings.Schedule) is { IsMajority: true, Value: { } schedule }
+            ? schedule with { Copy = null }
+            : null;
+
+    /// <summary>
     /// Installs the timers and records the schedule. Then runs the backup service on each host that changed or has a problem, so that the
     /// operator sees the result at once.
     /// </summary>
@@ -280,6 +289,7 @@ internal sealed class BackupSchedule(ClusterContext context)
             LastBackup = own.OrderBy(b => b.Time > now.AddHours(1)).ThenByDescending(b => b.Time).FirstOrDefault()?.Time,
             NextRun = found.NextRun,
             LastCopy = found.LastCopy,
+            IsCopyEncrypted = found.Settings?.Copy is { } copy ? copy.EncryptionCertificate is not null : null,
             PendingCopies = found.PendingCopies,
             CopyError = found.CopyError,
         };

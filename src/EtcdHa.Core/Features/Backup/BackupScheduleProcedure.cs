@@ -40,6 +40,7 @@ internal sealed class BackupScheduleProcedure(
             + (settings.TimeOfDay is { } time ? $" from {BackupScheduleFields.Format(time)} UTC" : "")
             + $" with a systemd timer, and keep the last {settings.KeepLast} backups"
             + (settings.KeepDaily + settings.KeepWeekly > 0 ? $", {settings.KeepDaily} daily and {settings.KeepWeekly} weekly backups" : "")
+            + (settings is { KeepDaily: > 0, PruneDailyOnLowDisk: true } ? ". Daily backups are deleted if disk space is low" : "")
             + BackupCopy.Describe(settings.Copy);
 
     private async Task ReportAsync(Task<EtcdTopology> change, CancellationToken cancellationToken)

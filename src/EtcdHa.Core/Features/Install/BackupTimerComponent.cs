@@ -82,11 +82,13 @@ internal sealed class BackupTimerComponent : HostComponent
             ("timeOfDay", schedule.TimeOfDay),
             ("keepLast", schedule.KeepLast),
             ("keepDaily", schedule.KeepDaily),
+            ("pruneDailyOnLowDisk", schedule.PruneDailyOnLowDisk ? "true" : null),
             ("keepWeekly", schedule.KeepWeekly),
             ("copy.command", copy?.Command),
             ("copy.credentialsFile", copy?.CredentialsFile),
             ("copy.timeout", copy is null ? null : GoDuration.Format(copy.Timeout)),
             ("copy.encryptionCertificate", copy?.EncryptionCertificate is null ? null : "set"),
+            ("copy.allowUnencrypted", copy is { AllowUnencrypted: true } ? "true" : null),
         ];
         return [.. all.Where(s => s.Value is not (null or 0)).Select(s => $"backupSchedule.{s.Name}: {s.Value}")];
     }

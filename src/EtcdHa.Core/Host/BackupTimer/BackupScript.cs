@@ -74,6 +74,7 @@ internal static class BackupScript
         data={{PosixShell.Quote(topology.DataDir)}}
         keep={{schedule.KeepLast}}
         keep_daily={{schedule.KeepDaily}} keep_weekly={{schedule.KeepWeekly}} keep_breaks={{KeptBreaks}}
+        prunes_daily={{(schedule.PruneDailyOnLowDisk ? "yes" : "")}} default_quota={{EtcdQuota.Default}}
         interval={{(int)schedule.Interval.TotalSeconds}} leader_time={{(int)LeaderTime(schedule).TotalSeconds}}
         time_of_day={{(int?)schedule.TimeOfDay?.TotalSeconds}}
         max_age={{(int)(schedule.Interval.TotalSeconds * MaxAgeInIntervals)}}

@@ -29,8 +29,18 @@ apply_policy() (
     done
 )
 
+# The second list has only the backups with a leader, so that the others cannot displace them.
+kept_of() { # LINES
+    printf '%s' "$name"
+    printf '%s\n' "$1" | apply_policy
+    printf '%s\n' "$1" | grep -v ' false [^ ]*$' | apply_policy
+}
+
+delete_backup() { rm -f -- "$1" "${1%.db}.info" "${1%.db}.daily"; }
+
 # Applies the policy to the timeline of the new backup. The other timelines have ended, and keep their backups. Only a few of those
 # that began with an unanswered break stay, so that repeated wipes do not fill the disk.
+# A backup that only the daily rule keeps gets the file NAME.daily. That mark lasts when its timeline ends.
 prune() {
     parse_timeline "$timeline"
     own_label=$label
@@ -39,20 +49,54 @@ prune() {
         parse_timeline "$t"
         [ "$label" != "$own_label" ] || echo "$r $t $rest"
     done)
-    # The second list has only the backups with a leader, so that the others cannot displace them.
-    kept="$name$(printf '%s\n' "$own_backups" | apply_policy)$(printf '%s\n' "$own_backups" | grep -v ' false [^ ]*$' | apply_policy)"
+    kept=$(kept_of "$own_backups")
+    needed=$kept
+    [ -z "$prunes_daily" ] || needed=$(keep_daily=0; kept_of "$own_backups")
     printf '%s\n' "$backups" | {
         kept_labels= room=$keep_breaks
         while read -r _ t _ _ old; do
             parse_timeline "$t"
             if [ "$label" = "$own_label" ]; then
-                case " $kept " in *" $old "*) continue ;; esac
+                case " $needed " in *" $old "*) rm -f -- "${old%.db}.daily"; continue ;; esac
+                case " $kept " in *" $old "*) touch -- "${old%.db}.daily" || :; continue ;; esac
             else
                 is_open "$t" && ! includes "$timeline" "$t" || continue
                 case "$kept_labels " in *" $label "*) continue ;; esac
                 if [ "$room" -gt 0 ]; then kept_labels="$kept_labels $label" room=$((room - 1)); continue; fi
             fi
-            rm -f -- "$old" "${old%.db}.info"
+            delete_backup "$old"
         done
     }
+}
+
+free_bytes() { echo $(($(stat -f -c '%a * %S' .))); }
+
+# Prints the marked backups, oldest first.
+daily_backups() {
+    [ -n "$prunes_daily" ] || return 0
+    for mark in *.daily; do [ ! -f "${mark%.daily}.db" ] || echo "${mark%.daily}.db"; done | sort -t- -k2
+}
+
+daily_bytes() { daily_backups | { total=0; while read -r old; do total=$((total + $(stat -c %s -- "$old"))); done; echo "$total"; }; }
+
+# Deletes daily backups until more than this many bytes are free. It adds up their sizes, because ZFS and Btrfs free the space later.
+make_room() { # BYTES
+    room=$(free_bytes)
+    daily_backups | while [ "$room" -le "$1" ] && read -r old; do
+        room=$((room + $(stat -c %s -- "$old")))
+        delete_backup "$old"
+        echo "deleted the daily backup $old, because the disk space is low"
+    done
+}
+
+# Lets the database grow to its quota, if it shares the disk with the backups. etcd reports its quota only since version 3.6.
+leave_room_for_quota() { # STATUS-QUOTA DATABASE-SIZE
+    [ -n "$prunes_daily" ] && [ "$(stat -c %d .)" = "$(stat -L -c %d -- "$data/member/snap/db")" ] || return 0
+    quota=$({
+        echo "$1"
+        tr '\0' '\n' < "/proc/$member_process/cmdline" |
+            sed -En '/^--?quota-backend-bytes$/{n;p;}; s/^--?quota-backend-bytes=//p' | tail -n 1
+        tr '\0' '\n' < "/proc/$member_process/environ" | sed -n 's/^ETCD_QUOTA_BACKEND_BYTES=//p'
+    } 2>/dev/null | grep -xE '[1-9][0-9]{0,17}' | head -n 1)
+    make_room $((${quota:-$default_quota} - ${2:-0} + reserve))
 }

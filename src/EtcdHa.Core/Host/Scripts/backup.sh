@@ -2,7 +2,7 @@
 # The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the functions uid, lacks_disk, enqueue, copy_queued,
 # those of processes.sh, cluster-records.sh, timeline.sh and backup-retention.sh, and these variables: $endpoint, $data, $ca_file, $client,
 # $client_key, $interval, $time_of_day, $leader_time, $max_age, $reserve, $folder, $status, $record_key, $leader_test and $uid_key.
-# It also adds is_enforcing and $selinux_hint.
+# It also adds is_enforcing and $selinux_hint, and $prunes_daily and $default_quota for backup-retention.sh.
 # "confined FOLDER PROGRAM" runs a program without root rights. What that program prints or writes is not trusted either.
 
 mode=${1:-} started=$(date +%s)
@@ -47,15 +47,15 @@ cd -- "$folder"
 
 # Take etcdctl only from a process of root or of the data's owner that has the member's data open.
 owner=$(stat -L -c %u -- "$data") || owner=0
-is_running= roots=
+member_process= roots=
 for etcd in $(processes_of "$data" etcd); do
     has_database "$etcd" "$data" || continue
-    is_running=yes
+    member_process=$etcd
     case $(uid "$etcd") in 0 | "$owner") ;; *) continue ;; esac
     # In a user namespace, the owner of the data can mount a program of their own, which would then get the client key.
     has_own_namespace "$etcd" user || roots="$roots /proc/$etcd/root"
 done
-[ -n "$is_running" ] || end 1 'etcd is not running on this host'
+[ -n "$member_process" ] || end 1 'etcd is not running on this host'
 # A member that runs as a service has its tools on the host.
 for tool in $(for root in $roots ''; do echo "$root/usr/local/bin/etcdctl"; done) /usr/bin/etcdctl /opt/bin/etcdctl; do
     [ ! -x "$tool" ] || break
@@ -76,6 +76,9 @@ leader=$(field Leader)
 [ "$leader" != "$(field MemberID)" ] || is_leader=yes
 if [ "$mode" = "$leader_test" ]; then trap - EXIT; [ -n "$is_leader" ] && exit 0 || exit 1; fi
 cluster=$(printf %x "$(field ClusterID)")
+# A host that takes no backup now may have those of its time as the leader.
+status_quota=$(field DBSizeQuota) database_size=$(field DBSize)
+leave_room_for_quota "$status_quota" "$database_size"
 
 stored_uid() { etcdctl get "$uid_key" --print-value-only "$@" 2>/dev/null; }
 # The UID that an import gives a cluster without a record and without a key (ClusterUid.Derive). The first three groups are reversed.
@@ -146,8 +149,9 @@ revision=$current
 size=$(field DBSize)
 
 # Do not fill the disk, because etcd stops when its disk is full.
-free=$(($(stat -f -c '%a * %S' .)))
-[ "$free" -gt $((2 * size + reserve)) ] || end 1 "only $free bytes are free in $folder, for a database of $size bytes"
+free=$(free_bytes) required=$((2 * size + reserve))
+[ $((free + $(daily_bytes))) -gt "$required" ] || end 1 "only $free bytes are free in $folder, for a database of $size bytes"
+make_room "$required"
 
 time=$(date -u +%Y-%m-%dT%H:%M:%SZ)
 name=$cluster-$(echo "$time" | tr -d :)-r$revision.db
@@ -168,6 +172,7 @@ mv -f -- "$part" "$name"
 sync -- .
 
 prune
+leave_room_for_quota "$status_quota" "$database_size"
 enqueue || end 1 "saved $name, but could not queue the backup for the copy command; see journalctl -u etcdha-backup"
 ! is_open "$timeline" || end 0 "saved $name after a break in the cluster's history; run Get-EtcdCluster"
 [ $with_leader = true ] || end 0 "saved $name without a leader, so its data may be outdated"

@@ -15,6 +15,8 @@ namespace EtcdHa.Commands;
 /// has not recorded a backup within the interval, or if there is no leader.</para>
 /// <para>Each host runs etcdctl from the etcd container, with a client certificate that is already on the host. A backup that would fill
 /// the disk is skipped.</para>
+/// <para>A new schedule also keeps one backup for each of the last 7 days. A host deletes these daily backups, oldest first, if its disk
+/// lacks the room for a new backup or for etcd's quota.</para>
 /// <para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount
 /// point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so specify -CopyCommand, or
 /// download the backups regularly with Copy-EtcdBackup.</para>
@@ -22,6 +24,7 @@ namespace EtcdHa.Commands;
 /// cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays
 /// on the host, and the next run retries the copy. Get-EtcdBackupSchedule and Get-EtcdCluster report the failure. To retry the copy
 /// immediately, run this cmdlet again.</para>
+/// <para>A new copy command needs -EncryptionCertificatePath. To copy every Secret without encryption, specify an empty string.</para>
 /// <para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at once.
 /// The cmdlet also starts a backup if the last attempt has failed, or if no recent backup exists.</para>
 /// <para>The schedule is saved in the topology file and in the staging folder. Hosts that you later add, replace or restore also get the
@@ -42,7 +45,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Back up every hour and keep one day of backups</summary>
 /// <code>Register-EtcdBackupSchedule ./etcd.yaml -Interval 1h -KeepLast 24</code>
-/// <para>Each host keeps up to 24 backups.</para>
+/// <para>Each host keeps its last 24 backups, and the daily ones.</para>
 /// </example>
 /// <example>
 /// <summary>Copy an encrypted backup to S3 every night</summary>
@@ -69,7 +72,7 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
     public int? KeepLast { get; set; }
 
     /// <summary>The number of days (UTC) for which each host also keeps its newest backup. Days without a backup are not counted.</summary>
-    [Parameter, ValidateRange(0, BackupScheduleRules.MaxKeepLast), PSDefaultValue(Help = "from the topology, or 0")]
+    [Parameter, ValidateRange(0, BackupScheduleRules.MaxKeepLast), PSDefaultValue(Help = "from the topology, or 7 in a new schedule")]
     public int? KeepDaily { get; set; }
 
     /// <summary>The number of weeks for which each host also keeps its newest backup. Weeks without a backup are not counted.</summary>
@@ -104,7 +107,7 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
 
     /// <summary>
     /// The path of a certificate with an RSA key (PEM, DER or .p7b). The hosts encrypt each snapshot for this certificate before they copy
-    /// the snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.
+    /// the snapshot. The certificate is saved in the topology. To copy without encryption, specify an empty string.
     /// </summary>
     [Parameter, PSDefaultValue(Help = "from the topology")]
     public string? EncryptionCertificatePath { get; set; }
@@ -138,7 +141,7 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
     {
-        EtcdBackupScheduleSettings schedule = _edit.ApplyTo(context.Topology.BackupSchedule);
+        EtcdBackupScheduleSettings schedule = _edit.ApplyTo(context.Topology.BackupSchedule ?? BackupSchedule.OnMostHosts(context.Facts));
         BackupScheduleRules.Check(schedule);
         if (schedule != context.Topology.BackupSchedule && members.Count < context.Topology.Members.Count)
         {

@@ -23,6 +23,8 @@ public sealed class BackupScriptTests
     private static readonly EtcdBackupScheduleSettings Copying
         = new() { Copy = new() { Command = "mkdir -p /run/offsite && cp -R \"$BACKUP_DIR\"/. /run/offsite" } };
 
+    private static readonly EtcdBackupScheduleSettings NewSchedule = new BackupScheduleEdit { KeepLast = 3 }.ApplyTo(null);
+
     private string _writes = "";
     private string _api = "";
 
@@ -93,6 +95,62 @@ public sealed class BackupScriptTests
         Assert.Equal(
             expected.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(NameOf).Append(created).Append(OtherCluster).Order(),
             left.Order());
+    }
+
+    // Each old backup has 100 MiB. The reserve is 256 MiB, and the database is tiny.
+    [Theory]
+    [InlineData(2400, "", "1 2 3 4")]
+    [InlineData(2250, "", "2 3 4")] // etcd's default quota is 2048 MiB.
+    [InlineData(2150, "", "3 4")]
+    [InlineData(1000, "", "4")]
+    [InlineData(1000, "status", "1 2 3 4")] // The quota is 512 MiB.
+    [InlineData(1000, "argument", "1 2 3 4")]
+    [InlineData(700, "argument", "2 3 4")]
+    public async Task The_oldest_daily_backups_give_way_to_the_quota_of_etcd(int freeMiB, string quotaSource, string expected)
+    {
+        await using TestHost host = await WithDailyBackupsAsync(NewSchedule, freeMiB);
+        host.Write($"/run/quota-in-{quotaSource}", $"{512 << 20}");
+
+        Assert.Equal(0, await RunAsync(host, leader: 1, "", NewSchedule));
+
+        Assert.Equal(expected, DaysLeft(host));
+    }
+
+    [Theory]
+    [InlineData(300, 0, "1 2 3 4")] // The quota needs no room on this disk.
+    [InlineData(100, 0, "3 4")]
+    [InlineData(-100, 1, "1 2 3 4")] // The backup would fail anyway.
+    public async Task On_a_disk_of_their_own_daily_backups_give_way_only_to_a_new_backup(int freeMiB, int exitCode, string expected)
+    {
+        await using TestHost host = await WithDailyBackupsAsync(NewSchedule, freeMiB);
+        host.Write("/run/own-disk", "");
+
+        Assert.Equal(exitCode, await RunAsync(host, leader: 1, "", NewSchedule));
+
+        Assert.Equal(expected, DaysLeft(host));
+    }
+
+    [Fact]
+    public async Task A_host_that_no_longer_takes_the_backups_also_leaves_room_for_the_quota()
+    {
+        await using TestHost host = await WithDailyBackupsAsync(NewSchedule, 1000);
+
+        Assert.Equal(0, await RunAsync(host, leader: 2, $"2 {Now - Hour}", NewSchedule));
+
+        Assert.Equal("4", DaysLeft(host));
+    }
+
+    [Theory]
+    [InlineData(true, "3 4")] // January 3 ends a week.
+    [InlineData(false, "1 2 3 4")]
+    public async Task Weekly_backups_and_the_daily_ones_of_an_existing_schedule_do_not_give_way(bool isNew, string expected)
+    {
+        EtcdBackupScheduleSettings schedule = isNew ? NewSchedule with { KeepWeekly = 4 } : new() { KeepLast = 3, KeepDaily = 7 };
+        await using TestHost host = await WithDailyBackupsAsync(schedule, 1000);
+
+        Assert.Equal(0, await RunAsync(host, leader: 1, "", schedule));
+
+        Assert.Equal(expected, DaysLeft(host));
     }
 
     [Theory]
@@ -277,6 +335,34 @@ public sealed class BackupScriptTests
     private static Task<IReadOnlyList<ScheduledBackup>> BackupsAsync(TestHost host)
         => host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
 
+    private static string DaysLeft(TestHost host) => string.Join(
+        ' ', Directory.GetFiles(host[BackupScript.Folder], "c-2021-*.db").Select(file => Path.GetFileName(file)[11]).Order());
+
+    // The host has backups of January 1 to 4, and the timer has last run while the disk had room. Deleted backups free their space.
+    private async Task<TestHost> WithDailyBackupsAsync(EtcdBackupScheduleSettings schedule, int freeMiB)
+    {
+        TestHost host = await TestHost.CreateAsync();
+        foreach (int day in Enumerable.Range(1, 4))
+        {
+            string path = $"{BackupScript.Folder}/c-2021-01-0{day}T120000Z-r{day}.db";
+            host.Write(path, "");
+            using FileStream file = File.OpenWrite(host[path]);
+            file.SetLength(100 << 20);
+        }
+
+        host.Install("stat", $$"""
+            case $* in
+                -f*) echo "($(cat /run/free) + 400 - 100 * $(ls {{BackupScript.Folder}}/c-2021-*.db | wc -l)) * 1048576" ;;
+                *%d*/var/lib/etcd/*) if [ -e /run/own-disk ]; then echo 0; else exec /usr/bin/stat "$@"; fi ;;
+                *) exec /usr/bin/stat "$@" ;;
+            esac
+            """);
+        host.Write("/run/free", "9000");
+        Assert.Equal(0, await RunAsync(host, leader: 1, "", schedule with { KeepLast = 2 }, revision: 40));
+        host.Write("/run/free", $"{freeMiB}");
+        return host;
+    }
+
     // The attack is shell code that the fake etcdctl runs first.
     private async Task<int> RunAsync(
         TestHost host, int leader, string record, EtcdBackupScheduleSettings? schedule = null, long revision = 50, string attack = "")
@@ -297,20 +383,23 @@ public sealed class BackupScriptTests
             #!/bin/sh
             {attack}
             case $1 in
-                endpoint) printf '"%s" : %s\n' ClusterID 12 MemberID 1 Leader {leader} Revision {revision} DBSize 4 IsLearner false ;;
+                endpoint) printf '"%s" : %s\n' ClusterID 12 MemberID 1 Leader {leader} Revision {revision} DBSize 4 IsLearner false \
+                    {(Setting("quota-in-status") is { } quota ? $"DBSizeQuota {quota}" : "")} ;;
                 get) if [ "$2" = {ClusterUid.Key} ]; then echo '{Setting("uid") ?? Uid}'; else echo '{record}'; fi ;;
                 snapshot) {(Setting("save-fails") is null ? $"echo {snapshot} | base64 -d > \"$3\"" : "false")} ;;
                 version) [ "$ETCDCTL_API" = 3 ] && echo "etcdctl version: {Setting("version") ?? "3.5.16"}" ;;
                 *) echo "write|$*" >&2; echo "api|$ETCDCTL_API" >&2 ;;
             esac
             """, "755");
+        File.Delete(host["/run/etcd"]);
         File.CreateSymbolicLink(host["/run/etcd"], "/usr/bin/dash");
+        string argument = Setting("quota-in-argument") is { } bytes ? $"etcd --quota-backend-bytes={bytes}" : "";
 
         // The script takes etcdctl from the file system of the etcd process that has the database open.
         using HostProcess etcd = host.Start(
             "/bin/sh",
             "-c",
-            "mount --bind /run/image /usr/local/bin && exec /run/etcd -c 'read -r line; :' 9< /var/lib/etcd/member/snap/db");
+            $"mount --bind /run/image /usr/local/bin && exec /run/etcd -c 'read -r line; :' {argument} 9< /var/lib/etcd/member/snap/db");
         await HangGuard.UntilAsync(() => etcd.Name == "etcd");
         RemoteOutput output = await host.Session.RunAsync(
             "take a backup", $"PATH=/run/image:$PATH /bin/sh {BackupUnits.ScriptPath}\n", HangGuard.Limit,

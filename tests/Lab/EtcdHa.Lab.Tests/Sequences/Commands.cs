@@ -79,7 +79,8 @@ internal static class Commands
         new("prune", 1, 1, c => $"Remove-EtcdBackup '{c.Backups}' -KeepLast 1; 'pruned'", NothingToObserve),
         new("boot-snapshot", 1, 2, c => $"Test-EtcdSnapshot '{c.Snapshot}' -Topology (T) -BootMember {c.Member.Name}", NothingToObserve),
         new("schedule", 2, 2,
-            _ => "T | Register-EtcdBackupSchedule -Interval 24h -KeepLast 1 -CopyCommand 'cp -R \"$BACKUP_DIR/.\" /var/tmp/offsite'",
+            c => "T | Register-EtcdBackupSchedule -Interval 24h -KeepLast 1 -CopyCommand 'cp -R \"$BACKUP_DIR/.\" /var/tmp/offsite'"
+                + (c.Before.Hosts.Values.Any(host => host.EncryptsCopies) ? "" : " -EncryptionCertificatePath ''"),
             (c, after) => c.AllMembers(after, host => host.HasBackupTimer)),
         new("encrypt-copies", 1, 2, _ => $"T | Register-EtcdBackupSchedule -EncryptionCertificatePath {Workstation.BackupCertificate}",
             (c, after) => c.AllMembers(after, host => host.EncryptsCopies)),
