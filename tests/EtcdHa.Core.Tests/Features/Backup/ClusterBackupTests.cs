@@ -59,7 +59,7 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Equal((false, "ca.crt"), (changed.IsVerified, Path.GetFileName(Assert.Single(changed.MissingFiles))));
 
         BackupFiles.Delete(changed);
-        Assert.Empty(Directory.GetFileSystemEntries(_files.Path));
+        Assert.Equal([_files[".gitignore"]], Directory.GetFileSystemEntries(_files.Path));
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class ClusterBackupTests : IDisposable
         File.WriteAllBytes(backup.Path, File.ReadAllBytes(backup.Path)[..^9]);
         Assert.False(Assert.Single(BackupFiles.FindIn(_files.Path)).IsVerified);
         BackupFiles.Delete(backup);
-        Assert.Empty(Directory.GetFileSystemEntries(_files.Path));
+        Assert.Equal([_files[".gitignore"]], Directory.GetFileSystemEntries(_files.Path));
     }
 
     [Theory]
