@@ -13,6 +13,9 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     private const string AfterBreak = "-after-break.db";
     private const string BeforeUpgrade = "-before-upgrade.db";
 
+    /// <summary>Where the printed undo of a rollback puts an old database. The host keeps the original. No member has this name.</summary>
+    public string UndoFolder => Path.Combine(folder.Path, ".undo");
+
     /// <summary>Returns the paths of the fully downloaded snapshots, newest first.</summary>
     public IReadOnlyList<string> List() => [.. Files().Where(path => Path.GetExtension(path) == ".db").Reverse()];
 
@@ -46,9 +49,17 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
         return [.. others.OrderBy(IsAfterBreak).Skip(Kept - 1).SelectMany(folder.Files.Delete)];
     }
 
-    /// <summary>Deletes all other snapshots, including partly downloaded ones.</summary>
+    /// <summary>Deletes all other snapshots, including partly downloaded ones, and <see cref="UndoFolder"/>.</summary>
     /// <returns>The deleted files.</returns>
-    public IReadOnlyList<string> Remove(IEnumerable<string> kept) => [.. Files().Except(kept).SelectMany(folder.Files.Delete)];
+    public IReadOnlyList<string> Remove(IEnumerable<string> kept)
+        => [.. Files().Except(kept).SelectMany(folder.Files.Delete), .. RemoveTree(UndoFolder)];
+
+    private string[] RemoveTree(string path)
+    {
+        string[] inner = [.. folder.Files.Folders(path).SelectMany(RemoveTree)];
+        string[] removed = [.. inner, .. folder.Files.Entries(path).SelectMany(folder.Files.Delete)];
+        return folder.Files.DeleteEmptyFolder(path) ? [.. removed, path] : removed;
+    }
 
     private static string Mark(string path, string suffix)
     {

@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Staging;
 /// <summary>The last <see cref="SettingsRecord"/> that a staging folder has applied, imported or found in its topology.</summary>
 internal static class SeenSettings
 {
-    public const string FileName = "settings.txt";
+    public static string PathIn(StagingFolder folder) => Path.Combine(folder.Path, "settings.txt");
 
     public static SettingsRecord? Read(StagingFolder folder) => SettingsRecord.Parse(folder.Files.ReadText(PathIn(folder)));
 
@@ -17,6 +17,4 @@ internal static class SeenSettings
             folder.Files.WriteText(PathIn(folder), $"{record.Line}\n");
         }
     }
-
-    private static string PathIn(StagingFolder folder) => Path.Combine(folder.Path, FileName);
 }

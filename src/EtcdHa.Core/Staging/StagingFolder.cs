@@ -100,7 +100,7 @@ internal sealed class StagingFolder
 
     private string DowngradePath => Join(Path, "downgrade.txt");
 
-    private string[] RecordPaths => [DowngradePath, RecordPath, LostHostsPath, RestoreSourcePath];
+    private string[] RecordPaths => [DowngradePath, RecordPath, LostHostsPath, RestoreSourcePath, SeenSettings.PathIn(this)];
 
     /// <summary>Whether the folder has any certificate or key, of the CA or of a member. A new CA would not match them.</summary>
     public bool HasCertificates => File.Exists(CaCertificatePath) || File.Exists(CaKeyPath)

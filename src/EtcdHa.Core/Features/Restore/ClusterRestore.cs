@@ -411,7 +411,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
         else if (stopped.Revision > saved.Revision)
         {
-            string folder = Path.Combine(context.StagingPath, "undo");
+            string folder = context.Staging.Snapshots.UndoFolder;
             string file = Path.Combine(folder, OtherDatabase.FileName(stopped.Member, stopped.Path, stopped.Revision));
             context.Events.Recommend(_ => FollowUps.DownloadOldData(stopped.Member, stopped.Path, stopped.Revision, folder));
             context.Events.Recommend(commands => Undo(commands, file).With("SkipHashCheck", true));

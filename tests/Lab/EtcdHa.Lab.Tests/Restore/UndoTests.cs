@@ -39,6 +39,8 @@ public sealed class UndoTests(OwnClusters clusters)
         folder.Succeed(UndoIn(rollback));
 
         Assert.InRange(Number(First.Kept()) - Number(First.Root("cat /run/acknowledged; rm /run/acknowledged /run/writer")), 0, 1);
+        folder.Succeed("Remove-EtcdStaging ./etcd-staging -KeepCaKey -AllowSnapshotLoss");
+        Assert.Empty(Directory.GetFileSystemEntries(folder.Staging, "*.db*", SearchOption.AllDirectories));
 
         static int Number(string text) => int.Parse(text, System.Globalization.CultureInfo.InvariantCulture);
     }
