@@ -70,7 +70,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
     public static IEnumerable<Finding> Find(ClusterFacts facts)
     {
-        List<Finding> findings = [.. EncryptionFindings.Find(facts)];
+        List<Finding> findings = [];
         foreach (ControlPlaneCheck host in facts.ControlPlane)
         {
             if (host.ApiServer is { } server && host.Failure is null)

@@ -52,6 +52,7 @@ internal static class ClusterDiagnosis
         PeerUrlFindings.FindDifferingPeerUrls,
         MemberFindings.FindMemberProblems,
         QuorumFindings.FindWriteTimeouts,
+        EncryptionFindings.FindKeysOnlyInMemory,
         QuorumFindings.FindFragileQuorum,
         QuorumFindings.FindDisconnectedPeers,
 

@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <summary>Reports encryption keys that the next restart of an API server would lose.</summary>
 internal static class EncryptionFindings
 {
-    public static IEnumerable<Finding> Find(ClusterFacts facts)
+    public static IEnumerable<Finding> FindKeysOnlyInMemory(ClusterFacts facts)
     {
         foreach (ControlPlaneCheck host in facts.ControlPlane.Where(host => host.KeysOnlyInMemory.Count > 0))
         {
