@@ -28,11 +28,17 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     /// <summary>What an import has left out of the operator's file, and who has access.</summary>
     public IReadOnlyList<string> ImportWarnings => _importWarnings;
 
-    /// <summary>Warns about a chain that was copied into the folder by hand. The status reports it once the cluster exists.</summary>
-    public IEnumerable<string> ChainWarnings(EtcdTopology topology)
+    /// <summary>Refuses a chain that was copied into the folder by hand. The status reports it once the cluster exists.</summary>
+    /// <param name="member">The member whose copy of the file is checked; null for the original.</param>
+    /// <exception cref="EtcdCertificateException"><c>CaFileHasFurtherCas</c>.</exception>
+    public void RequireSingleForNewCluster(EtcdTopology topology, EtcdMember? member = null)
     {
-        CertificateDocument[] further = TrustedCas.NotSigning(CertificateDocument.ReadAll(_files.ReadText(_certificatePath) ?? ""), []);
-        return further.Length == 0 || IsInUse(topology) ? [] : [FurtherCaWarning(further, hasCluster: false)];
+        string path = member is null ? _certificatePath : folder.CertificatePath(member, KubeadmCertificates.CaName);
+        CertificateDocument[] further = TrustedCas.NotSigning(CertificateDocument.ReadAll(_files.ReadText(path) ?? ""), []);
+        if (further.Length > 0 && !IsInUse(topology))
+        {
+            throw new EtcdCertificateException(EtcdError.CaFileHasFurtherCas, path, TrustedCas.Access(further));
+        }
     }
 
     /// <summary>

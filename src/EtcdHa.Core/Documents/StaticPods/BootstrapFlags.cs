@@ -17,14 +17,18 @@ internal static class BootstrapFlags
     /// </summary>
     /// <param name="found">The manifest on the host; null if there is none.</param>
     public static string Keep(EtcdTopology topology, string desired, string? found)
-        => found is not null && AreEquivalent(desired, found, flag => IsIgnored(topology, flag)) ? found : desired;
+    {
+        desired = SecretVariables.KeepFrom(desired, found);
+        return found is not null && AreEquivalent(desired, found, flag => IsIgnored(topology, flag)) ? found : desired;
+    }
 
     /// <summary>Checks whether a flag may differ from the topology.</summary>
     public static bool IsIgnored(EtcdTopology topology, string flag)
         => topology.ClusterId is null ? flag == InitialClusterState.Flag : Includes(flag);
 
     /// <summary>Checks whether two etcd manifests are equivalent apart from their <c>--initial-cluster*</c> flags.</summary>
-    public static bool AreEquivalent(string desired, string found) => AreEquivalent(desired, found, Includes);
+    public static bool AreEquivalent(string desired, string found)
+        => AreEquivalent(SecretVariables.KeepFrom(desired, found), found, Includes);
 
     private static bool AreEquivalent(string desired, string found, Func<string, bool> isIgnored)
     {

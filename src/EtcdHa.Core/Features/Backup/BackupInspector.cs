@@ -44,22 +44,7 @@ internal sealed class BackupInspector(ClusterContext context)
     /// <param name="view">The members to compare the snapshot with; null for none.</param>
     public async Task<EtcdSnapshot> CheckAsync(
         ClusterView? view, EtcdMember member, EtcdSnapshot read, CancellationToken cancellationToken)
-    {
-        EtcdSnapshot snapshot = view is null ? read
-            : await SnapshotVerifier.CompareAsync(context.Etcd, view, read, context.Events.Warning, cancellationToken);
-        if (snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch)
-        {
-            context.Events.Warning(
-                $"The data of {member} differs from that of other members, so its backup is not marked as verified.");
-        }
-
-        if (snapshot.Findings is [{ } damage, ..])
-        {
-            context.Events.Warning($"The data of {member} is damaged: {damage}.");
-        }
-
-        return snapshot;
-    }
+        => view is null ? read : await SnapshotVerifier.CompareAsync(context.Etcd, view, read, context.Events.Warning, cancellationToken);
 
     public EtcdBackup Describe(EtcdMember source, DateTimeOffset time, string? clusterId, string? uid, EtcdSnapshot snapshot) => new()
     {

@@ -172,6 +172,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
                 await host.Client.ObserveAsync(cancellationToken);
                 if (_request.Within is not { } within || host.Client.IsDue(within))
                 {
+                    host.Client.RequireRenewable();
                     due.Add(host);
                 }
             }

@@ -40,7 +40,7 @@ internal static partial class FirstTopology
         };
         warnings.AddRange([.. DescribeAssumptions(topology, found, settings)]);
         warnings.AddRange([.. read.Warnings]);
-        return topology;
+        return SecretVariables.Hide(topology);
 
         EtcdMember Complete(EtcdMember member)
         {

@@ -64,7 +64,7 @@ internal static class HostSettings
 
             try
             {
-                views[member.Name] = ReadView(topology, member, host);
+                views[member.Name] = SecretVariables.Hide(ReadView(topology, member, host), own: topology);
             }
             catch (EtcdTopologyException e)
             {

@@ -91,7 +91,8 @@ internal static class KeptManifests
 
     private static void Warn(ClusterContext context, EtcdMember member, bool isKept, string manifest)
     {
-        string drift = ManifestDrift.Of(EtcdPod.Parse(manifest)!, EtcdPod.Parse(EtcdManifest.Write(context.Topology, member))!);
+        string desired = SecretVariables.KeepFrom(EtcdManifest.Write(context.Topology, member), manifest);
+        string drift = ManifestDrift.Of(EtcdPod.Parse(manifest)!, EtcdPod.Parse(desired)!);
         if (drift.Length > 0)
         {
             Message consequence = isKept

@@ -42,6 +42,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, ChangeMemberRe
                 Preconditions =
                 [
                     token => moved.RequireMovableAsync(state.Id, token),
+                    token => new LastEndpointCheck(Context).RequireMovableAsync(member, newUrl, token),
                     token => RenewAsync(state.Before, old, isCheck: true, token),
                 ],
                 Pending = Change.On(member, $"replace {string.Join(", ", Certificates)} in {state.Before.CertificatesDir}"),

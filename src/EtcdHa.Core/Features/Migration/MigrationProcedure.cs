@@ -72,11 +72,10 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             Context.Events.Warning(warning);
         }
 
-        if (Topologies.NotInherited.ToArray() is [_, ..] flags)
+        bool installsMember = Topologies.New.Any(member => !state.IsListed(member));
+        if (installsMember && Topologies.SettingsRefusal(state.OldMembers.SelectMany(host => host.ServiceFlags)) is { } lost)
         {
-            Context.Events.Warning(
-                $"The new members do not get these etcd flags, because they are set for single members: {string.Join(", ", flags)}. "
-                + "If the new members need them, add them to the top-level extraArgs in the topology.");
+            throw lost;
         }
 
         if (state.Cluster.Members.FirstOrDefault(m => EtcdImage.MinorOf(m.Health?.Version) < 4) is { } tooOld)

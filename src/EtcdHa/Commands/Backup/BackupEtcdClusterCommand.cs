@@ -11,6 +11,7 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet downloads a snapshot from the leader, or from the member that you specify with -Member. If the download fails, the
 /// cmdlet tries another member. The cmdlet verifies the whole snapshot file. It also compares the hash of the snapshot's data with the hash
 /// that the members compute for the same revision. Nothing on the hosts is changed.</para>
+/// <para>If the best snapshot is damaged or differs from the members' data, the cmdlet keeps it and writes a non-terminating error.</para>
 /// <para>Without -Compression, the snapshot file has the same format as a file from "etcdctl snapshot save". You can therefore also restore
 /// it with etcdctl or etcdutl.</para>
 /// <para>A backup consists of the snapshot file NAME.db and a folder NAME.cluster next to that file. The folder contains the topology, the

@@ -11,6 +11,7 @@ namespace EtcdHa.Commands;
 /// <para>The hosts create scheduled backups after you run Register-EtcdBackupSchedule. The cmdlet verifies each downloaded snapshot. If the
 /// members still have the snapshot's etcd revision, the cmdlet also checks that their data at that revision has the same hash as the
 /// snapshot's data. The current configuration of the hosts is saved next to the snapshot.</para>
+/// <para>A backup that fails these checks is kept. The cmdlet then looks for an older one, and writes a non-terminating error.</para>
 /// <para>A downloaded backup has the same format as a backup from Backup-EtcdCluster. You can use it with Get-EtcdBackup, Remove-EtcdBackup
 /// and Protect-EtcdSnapshot.</para>
 /// <para>etcd does not need to be running, so you can use this cmdlet to get the data of a stopped cluster. If a backup is already in the

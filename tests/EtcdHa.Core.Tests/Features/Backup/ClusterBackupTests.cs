@@ -242,6 +242,8 @@ public sealed class ClusterBackupTests : IDisposable
             Health() with { Hash = (m, _) => new(m.Name == "infra1" ? 1 : Known.DataHash!.Value, Known.CompactRevision ?? -1, 1) },
             _files["other.db"]);
         Assert.Equal((false, EtcdSnapshotHashCheck.Mismatch), (other.IsVerified, other.Snapshot.HashCheck));
+        Assert.Equal(["infra0"], _failed);
+        Assert.True(File.Exists(other.Path));
     }
 
     [Fact]
@@ -267,6 +269,7 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Equal(("infra1", true, EtcdSnapshotHashCheck.Match), (backup.Source, backup.IsVerified, backup.Snapshot.HashCheck));
         Wording.Approve(_warnings[0]);
         Wording.Approve(_warnings[1]);
+        Assert.Empty(_failed);
     }
 
     [Fact]
@@ -334,7 +337,7 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Equal(
             ("infra1", "c", false, new DateTimeOffset(2026, 12, 23, 8, 0, 0, TimeSpan.Zero)),
             (newest.Source, newest.ClusterId, newest.IsVerified, newest.Time));
-        Wording.Approve(_warnings);
+        Assert.Equal(["infra1"], _failed);
 
         IReadOnlyList<EtcdBackup> all = await DownloadAsync(cluster, 9);
         Assert.Equal([newest.Path, all[1].Path], BackupFiles.FindIn(_files.Path).Select(b => b.Path));
