@@ -40,6 +40,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
             RecordChange(new(MemberAction.Remove, member.Name)),
             new Phase("remove-member", "Hand over the leadership, stop the member if the quorum allows it, and remove it from the cluster")
             {
+                Preconditions = [token => new LastEndpointCheck(Context).RequireRemovableAsync(member, token)],
                 Pending = [.. Change.On(member, "stop etcd"), .. Change.OnCluster($"remove member {state.Id}")],
                 Apply = token => leaving.RemoveGracefullyAsync(state.Id!, token),
                 IsPointOfNoReturn = true,

@@ -21,6 +21,7 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
         [
             new("remove-member", "Remove the member. Its host is not changed")
             {
+                Preconditions = [token => new LastEndpointCheck(Context).RequireRemovableAsync(other, token)],
                 Pending = Change.OnCluster($"remove member {id}"),
                 Apply = token => RemoveAsync(other, token),
                 IsPointOfNoReturn = true,

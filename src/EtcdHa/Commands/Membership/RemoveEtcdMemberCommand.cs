@@ -11,6 +11,8 @@ namespace EtcdHa.Commands;
 /// <para>The cluster size decreases by one. If the member is the leader, the leadership is first transferred to another member. The cmdlet
 /// refuses the removal if too few healthy members would remain. While etcd has a Corrupt alarm, the cmdlet also refuses to remove a healthy
 /// member that has the same data as the majority of the members.</para>
+/// <para>The cmdlet refuses to remove a healthy member that is the last working endpoint of an API server in the topology's controlPlane.
+/// Run Update-EtcdExternalConfig first.</para>
 /// <para>On the member's host, the cmdlet moves the etcd manifest out of the manifest folder and waits for etcd to exit. It then renames
 /// the certificates, the kubelet files and the etcd data. Nothing is deleted. If the host is unreachable, the cmdlet reports that it could
 /// not uninstall the member. In that case, do not bring the host back online with its old etcd installation.</para>

@@ -17,6 +17,8 @@ namespace EtcdHa.Commands;
 /// peerCertSANs. After you have removed the address from the host, delete it from the topology and run Install-EtcdCluster.</para>
 /// <para>The cmdlet refuses to continue if the cluster would lose its quorum while the member restarts. If the cmdlet is interrupted, run
 /// it again. To move a member to a different host, use Repair-EtcdMember -Address.</para>
+/// <para>The cmdlet also refuses if the old address is the last working endpoint of an API server in the topology's controlPlane. Run
+/// Update-EtcdExternalConfig first.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
@@ -51,7 +53,8 @@ public sealed class SetEtcdMemberCommand : ProcedureCommand
 
     /// <summary>
     /// Restarts the member even if the cluster loses its quorum during the restart. A single-member cluster always loses its quorum during
-    /// a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.
+    /// a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear. The switch also lets an API server
+    /// lose its last working endpoint, until you run Update-EtcdExternalConfig.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
