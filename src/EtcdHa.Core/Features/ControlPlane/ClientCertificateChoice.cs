@@ -67,7 +67,8 @@ internal sealed class ClientCertificateChoice(ClusterContext context, HostSessio
         return client;
     }
 
-    private async Task<StagedClient?> ReadOwnAsync(EtcdMember member, CertificateFile onHost, CancellationToken cancellationToken)
+    /// <summary>Returns the host's own certificate; null unless it is valid.</summary>
+    public async Task<StagedClient?> ReadOwnAsync(EtcdMember member, CertificateFile onHost, CancellationToken cancellationToken)
     {
         PlacedCertificate? placed = await session.QueryAsync(PlacedCertificate.Query(onHost.Path), cancellationToken);
         if (placed is null || await ReadKeyAsync(session, onHost.KeyPath!, cancellationToken) is not { } key)

@@ -10,7 +10,7 @@ using EtcdHa.Core.Host.Certificates;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Places the API server's etcd client certificate on one control plane host, and tests it by connecting from that host to every member.
+/// Tests the API server's etcd client certificate by connecting from one control plane host to every member, and places it on that host.
 /// The API server is not restarted, because it rereads the certificate for each connection.
 /// </summary>
 /// <param name="session">A session to the control plane host that allows changes.</param>
@@ -38,50 +38,42 @@ internal sealed class ClientRenewal(ClusterContext context, HostSession session,
         var review = new CertificateReview(context.Clock.GetUtcNow(), TimeSpan.Zero);
         (ObservedCertificates seen, _) = await new HostCertificates(review, HostCertificates.TemplateFor(session, Topology, null))
             .ReadApiServerAsync(session, [], cancellationToken);
-        string[] others = [.. seen.Rows.Where(f => f.Path != UnixPath.Join(Directory, f.Name + ".crt")).Select(f => f.Path)];
-        if (mustBeOurs && others.Length > 0)
-        {
-            throw new EtcdHostException(EtcdError.ApiServerCertificatePathMismatch, session.HostName, string.Join(", ", others), Directory)
-            {
-                Subject = session.HostName,
-            };
-        }
-
         _old = seen.Rows.First(f => f.Name == KubeadmCertificates.ApiServerClientName);
         _onHost = seen.Files.First(f => f.Name == KubeadmCertificates.ApiServerClientName);
+        if (mustBeOurs)
+        {
+            RequirePaths(seen.Files);
+        }
     }
+
+    /// <summary>Requires that the API server reads the files that a renewal writes. Call <see cref="ObserveAsync"/> first.</summary>
+    /// <exception cref="EtcdHostException"><c>ApiServerCertificatePathMismatch</c>.</exception>
+    public void RequireRenewable() => RequirePaths([_onHost]);
 
     /// <inheritdoc cref="ClientCertificateChoice.ChooseAsync"/>
     public Task<StagedClient> ChooseAsync(EtcdMember member, ClientRequirement requirement, CancellationToken cancellationToken)
         => new ClientCertificateChoice(context, session, requirement).ChooseAsync(member, _onHost, cancellationToken);
 
     /// <inheritdoc cref="ClientFilesCopier.CopyAsync"/>
-    public async Task<EtcdClientFiles> PlaceAsync(StagedClient client, bool replaceCa, CancellationToken cancellationToken)
-    {
-        EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
-            session, Topology, client, Directory, replaceCa, new ChangeTools(context.Log), cancellationToken);
-        if (_onHost.Path != files.CertFile)
-        {
-            context.Events.Warning(
-                $"{session.HostName}: the API server uses the certificate {_onHost.Path}, not the renewed certificate {files.CertFile}.");
-        }
-
-        return files;
-    }
+    public Task<EtcdClientFiles> PlaceAsync(StagedClient client, bool replaceCa, CancellationToken cancellationToken)
+        => ClientFilesCopier.CopyAsync(session, Topology, client, Directory, replaceCa, new ChangeTools(context.Log), cancellationToken);
 
     /// <summary>Replaces the host's CA file, and its certificate if necessary. Then requires that every member accepts the host.</summary>
     public async Task ReplaceCaAsync(EtcdMember member, ClientRequirement requirement, CancellationToken cancellationToken)
     {
         StagedClient client = await ChooseAsync(member, requirement, cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> answers = await TestAsync(member, client, cancellationToken);
         await PlaceAsync(client, replaceCa: true, cancellationToken);
-        RequireServed(await QueryAsync(client, cancellationToken));
+        RequireServed(answers);
     }
 
-    /// <summary>Replaces the host's certificate, and checks every member's health with the new one.</summary>
+    /// <summary>Checks every member's health with a new certificate, and then replaces the host's.</summary>
+    /// <exception cref="EtcdClusterException"><c>NewClientCertificateRejected</c>.</exception>
     public async Task<(EtcdCertificateRenewal Renewed, IReadOnlyList<EtcdEndpointHealth> Answers)> RenewAsync(
         EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient client = await ChooseAsync(member, new() { ReplacesOwn = true }, cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> answers = await TestAsync(member, client, cancellationToken);
         EtcdClientFiles files = await PlaceAsync(client, replaceCa: false, cancellationToken);
         CertificateDocument issued = CertificateDocument.TryRead(client.Pem, out _)!;
         var renewed = new EtcdCertificateRenewal
@@ -97,7 +89,7 @@ internal sealed class ClientRenewal(ClusterContext context, HostSession session,
             OldSerialNumber = _old?.SerialNumber,
             OldNotAfter = _old?.NotAfter,
         };
-        return (renewed, await QueryAsync(client, cancellationToken));
+        return (renewed, answers);
     }
 
     /// <summary>
@@ -127,6 +119,54 @@ internal sealed class ClientRenewal(ClusterContext context, HostSession session,
         {
             throw new EtcdClusterException(EtcdError.ClientVerificationFailed, session.HostName, why) { Subject = session.HostName };
         }
+    }
+
+    private void RequirePaths(IEnumerable<CertificateFile> used)
+    {
+        IEnumerable<string> ours = CertificateFile.ListForApiServer(Directory, manifest: null).SelectMany(PathsOf);
+        string others = string.Join(", ", used.SelectMany(PathsOf).Except(ours));
+        if (others.Length > 0)
+        {
+            throw new EtcdHostException(EtcdError.ApiServerCertificatePathMismatch, session.HostName, others, Directory)
+            {
+                Subject = session.HostName,
+            };
+        }
+
+        static IEnumerable<string> PathsOf(CertificateFile file) => file.KeyPath is { } key ? [file.Path, key] : [file.Path];
+    }
+
+    // Throws only if the host's own certificate works better. A member that is down must not keep an expiring certificate in place.
+    private async Task<IReadOnlyList<EtcdEndpointHealth>> TestAsync(
+        EtcdMember member, StagedClient client, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<EtcdEndpointHealth> answers = await QueryAsync(client, cancellationToken);
+        if (client.IsOnHost || answers.All(row => row.Healthy))
+        {
+            return answers;
+        }
+
+        if (await new ClientCertificateChoice(context, session, new()).ReadOwnAsync(member, _onHost, cancellationToken) is not { } own)
+        {
+            return answers;
+        }
+
+        string[] servingOwn = [.. (await QueryAsync(own, cancellationToken)).Where(row => row.Healthy).Select(row => row.Endpoint)];
+        if (answers.Any(RejectsOnlyNew))
+        {
+            // The member may just have recovered.
+            answers = await QueryAsync(client, cancellationToken);
+        }
+
+        string why = string.Join("; ", answers.Where(RejectsOnlyNew).Select(row => $"{row.Member}: {row.Error}"));
+        if (why.Length > 0)
+        {
+            throw new EtcdClusterException(EtcdError.NewClientCertificateRejected, session.HostName, why) { Subject = session.HostName };
+        }
+
+        return answers;
+
+        bool RejectsOnlyNew(EtcdEndpointHealth row) => !row.Healthy && servingOwn.Contains(row.Endpoint);
     }
 
     // Returns none unless all of the API server's endpoints are load balancers for the cluster.
