@@ -114,8 +114,10 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
         BackupHostFiles? files = null;
         BackedUpCluster? cluster = null;
         int verified = 0;
-        void Report(EtcdBackup backup)
+        List<(EtcdMember Source, EtcdBackup Backup)> reported = [];
+        void Report(EtcdMember source, EtcdBackup backup)
         {
+            reported.Add((source, backup));
             if (backup.Snapshot.Integrity == EtcdSnapshotIntegrity.Verified)
             {
                 verified++;
@@ -138,7 +140,7 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
             {
                 downloaded.Remove(known);
                 context.Events.Verbose($"{backup.Path} on {member} was already downloaded: {known.Path}");
-                Report(known);
+                Report(member, known);
                 continue;
             }
 
@@ -165,7 +167,13 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
                 continue;
             }
 
-            Report(copy);
+            Report(member, copy);
+        }
+
+        // With -ErrorAction Stop, an earlier error would end the search for an intact backup.
+        foreach ((EtcdMember source, EtcdBackup backup) in reported)
+        {
+            BackupFault.Report(context.Events, source, backup);
         }
 
         static bool IsTruncated(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);

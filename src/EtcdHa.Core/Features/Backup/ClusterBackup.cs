@@ -41,8 +41,10 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         BackedUpCluster cluster =
             await _inspector.ObserveClusterAsync(await observation, found, BackupWriter.FolderOf(path), cancellationToken);
         EtcdQuorumMember[] order = OrderSources(cluster);
-        return await BackupWriter.WriteAsync(
+        EtcdBackup backup = await BackupWriter.WriteAsync(
             path, Compression, found, part => SaveAsync(cluster, order, part, cancellationToken), cancellationToken);
+        BackupFault.Report(context.Events, sources.First(member => member.Name == backup.Source), backup);
+        return backup;
     }
 
     // Under load, a member can accept the connection and still miss the timeout for its status.
@@ -135,6 +137,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 bool isDamaged = snapshot.Findings.Count > 0;
                 if ((isDamaged && hasNext) || (isAnotherBetter && isNextHealthy))
                 {
+                    context.Events.Warning($"Trying {order[i + 1].Member} instead, because {BackupFault.Of(member, snapshot)}.");
                     FileRetry.Delete(path);
                     continue;
                 }
