@@ -54,6 +54,21 @@ internal static class NewCaRules
         }
     }
 
+    /// <summary>A rotation is allowed if the cluster already admits those clients, because it then makes nothing worse.</summary>
+    /// <param name="kubernetesCas">The client CAs of the API servers.</param>
+    /// <exception cref="EtcdCertificateException"><c>NewCaAdmitsKubernetesClients</c>.</exception>
+    public static void RequireSeparate(
+        CertificateDocument ca, IReadOnlyList<CertificateDocument> current, IEnumerable<CertificateDocument> kubernetesCas)
+    {
+        if (kubernetesCas.FirstOrDefault(GainsAccess) is { } shared)
+        {
+            throw new EtcdCertificateException(EtcdError.NewCaAdmitsKubernetesClients, TrustedCas.Names([ca]), TrustedCas.Names([shared]));
+        }
+
+        bool GainsAccess(CertificateDocument client)
+            => TrustedCas.Admits(ca, client) && !current.Any(old => TrustedCas.Admits(old, client));
+    }
+
     /// <param name="kubernetesCas">The client CAs of the API servers.</param>
     public static IEnumerable<string> Warnings(
         CertificateDocument ca, IReadOnlyList<CertificateDocument> current, IEnumerable<CertificateDocument> kubernetesCas)
@@ -65,8 +80,8 @@ internal static class NewCaRules
 
         if (kubernetesCas.FirstOrDefault(client => TrustedCas.Admits(ca, client)) is { } shared)
         {
-            yield return $"With the new CA, etcd accepts certificates from Kubernetes' client CA {TrustedCas.Names([shared])}. "
-                + "Every kubelet, and every user with a client certificate, can then bypass RBAC and has full access to etcd.";
+            yield return $"With the new CA, etcd still accepts certificates from Kubernetes' client CA {TrustedCas.Names([shared])}. "
+                + "Every kubelet, and every user with a client certificate, can bypass RBAC and has full access to etcd.";
         }
     }
 

@@ -41,7 +41,7 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
         if (begun is null)
         {
-            await WarnAboutNewCaAsync(supplied, controlPlane, cancellationToken);
+            await CheckNewCaAsync(supplied, controlPlane, cancellationToken);
         }
 
         bool isLockedOut = await IsLockedOutAsync(cancellationToken);
@@ -102,7 +102,7 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
         return null;
     }
 
-    private async Task WarnAboutNewCaAsync(string? pem, IReadOnlyList<ControlPlaneHost> controlPlane, CancellationToken cancellationToken)
+    private async Task CheckNewCaAsync(string? pem, IReadOnlyList<ControlPlaneHost> controlPlane, CancellationToken cancellationToken)
     {
         CertificateDocument[] current = CurrentCas();
         if (pem is null)
@@ -128,6 +128,7 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
 
         SuppliedCa supplied = request.NewCa!;
         CertificateDocument ca = CertificateDocument.TryRead(pem, out _)!;
+        NewCaRules.RequireSeparate(ca, current, kubernetesCas);
         EtcdCertificate described = ca.Describe(KubeadmCertificates.CaName, supplied.Path, keyPath: null, EtcdChange.Unchanged);
         string[] warnings =
         [

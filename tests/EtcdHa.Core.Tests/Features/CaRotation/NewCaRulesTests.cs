@@ -67,6 +67,18 @@ public sealed class NewCaRulesTests : IDisposable
         Wording.Mentions(Assert.Single(NewCaRules.Warnings(Of(Laptops), [Of(Own)], [Of(Laptops)])), "bypass RBAC");
     }
 
+    [Fact]
+    public void A_CA_that_admits_the_clients_of_Kubernetes_is_refused_unless_a_current_CA_admits_them()
+    {
+        Assert.Equal("NewCaAdmitsKubernetesClients", Refusal(next: Laptops, current: Own, kubernetes: Laptops));
+        Assert.Equal("NewCaAdmitsKubernetesClients", Refusal(next: Issuing, current: Laptops, kubernetes: Own));
+        Assert.Null(Refusal(next: Renewed, current: Own, kubernetes: Own));
+        Assert.Null(Refusal(next: Laptops, current: Own, kubernetes: Root));
+
+        static string? Refusal(CompanyCa next, CompanyCa current, CompanyCa kubernetes)
+            => (Record.Exception(() => NewCaRules.RequireSeparate(Of(next), [Of(current)], [Of(kubernetes)])) as EtcdHaException)?.ErrorId;
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
