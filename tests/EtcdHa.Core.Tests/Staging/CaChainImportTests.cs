@@ -1,4 +1,5 @@
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Documents.Pki;
 using static EtcdHa.Core.Tests.Documents.Pki.CompanyCa;
@@ -112,13 +113,31 @@ public sealed class CaChainImportTests : IDisposable
     public void A_chain_that_was_staged_by_hand_for_a_new_cluster_is_replaced_only_by_force()
     {
         _staging.Files.WriteText(_staging.CaCertificatePath, Chain);
-        Wording.Mentions(Assert.Single(_staging.Ca.ChainWarnings(Make.Topology())), Root.Subject, "-ReplaceCa");
+        EtcdTopology topology = Make.Topology();
+        EtcdCertificateException error = Assert.Throws<EtcdCertificateException>(
+            () => StagedPlan.Inspect(topology, [], _staging.Path, Make.Now, keys: null));
+        Assert.Equal("CaFileHasFurtherCas", error.ErrorId);
+        Wording.Mentions($"{error.Message} {error.Advice}", Root.Subject, "-ReplaceCa");
 
         Import(Chain, Own.Key);
         Assert.Equal(Chain, Staged);
 
         Import(Chain, Own.Key, force: true);
         Assert.Equal(Own.Pem, Staged);
+    }
+
+    [Fact]
+    public async Task A_chain_in_the_folder_of_a_member_is_not_copied_to_a_new_cluster()
+    {
+        EtcdTopology topology = Make.Topology();
+        EtcdMember[] first = [topology.Members[0]];
+        StagedPlan plan = StagedPlan.Inspect(topology, first, _staging.Path, Make.Now, keys: null);
+        await plan.ApplyAsync(isCertificate: false, Make.Now, _ => { }, TestContext.Current.CancellationToken);
+        await plan.ApplyAsync(isCertificate: true, Make.Now, _ => { }, TestContext.Current.CancellationToken);
+        File.AppendAllText(_staging.CertificatePath(first[0], KubeadmCertificates.CaName), Root.Pem);
+
+        Assert.Equal(
+            "CaFileHasFurtherCas", Assert.Throws<EtcdCertificateException>(() => StagedPlan.Read(topology, first, _staging.Path)).ErrorId);
     }
 
     [Fact]

@@ -21,6 +21,7 @@ internal sealed record StagedPlan(
         var folder = new StagingFolder(stagingPath) { Keys = keys };
         string[] configs = [.. members.Select(m => KubeadmConfigWriter.Write(topology, m))];
         EtcdCertificateAuthority? ca = folder.Ca.Find(now);
+        folder.Ca.RequireSingleForNewCluster(topology);
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).ToIssue())];
         WorkstationStep?[] steps =
         [
@@ -46,10 +47,7 @@ internal sealed record StagedPlan(
             members.Select((m, i) => new StagedMemberPlan(m, configs[i], Files(m, missing[i])) { CaKeyHost = topology.CaKeyHost })
                 .ToDictionary(m => m.Member.Name),
             ca is null ? [] :
-            [
-                .. CertificateChecks.CaWarnings(ca, topology.CertificateValidityPeriod, now), .. folder.Ca.ChainWarnings(topology),
-                .. ExpiryWarnings(folder, members, now),
-            ]);
+                [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidityPeriod, now), .. ExpiryWarnings(folder, members, now)]);
 
         IReadOnlyList<PlannedFile> Files(EtcdMember member, IReadOnlyList<string> missing)
         {
@@ -85,6 +83,7 @@ internal sealed record StagedPlan(
         StagedMemberPlan ReadMember(EtcdMember member)
         {
             (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(stagingPath, member, topology.HasCaKey(member));
+            new StagingFolder(stagingPath).Ca.RequireSingleForNewCluster(topology, member);
             return new(member, config, PlannedFile.Of(pki));
         }
     }

@@ -138,7 +138,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
         }
 
         EtcdMemberCertificate[] imported = [.. accepted.SelectMany(signed => signed.Import(members, Force))];
-        foreach (string warning in accepted.SelectMany(signed => signed.Warnings).Concat(staging.Ca.ChainWarnings(topology)))
+        foreach (string warning in accepted.SelectMany(signed => signed.Warnings))
         {
             pipeline.WriteWarning(warning);
         }

@@ -50,6 +50,7 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
             var staging = new StagingFolder(folder.Key);
             EtcdTopology topology = folder.First().Topology;
             staging.Ca.RequireCaOfExistingCluster(topology);
+            staging.Ca.RequireSingleForNewCluster(topology);
             EtcdCertificateAuthority ca = staging.HasCertificates
                 ? staging.Ca.Read(now)
                 : await staging.Ca.EnsureAsync(topology, now, cancellationToken);
@@ -59,9 +60,7 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
                 pipeline.WriteHost(staging.Ca.CreatedNotice, ThisRun.Command);
             }
 
-            string[] warnings =
-                [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidityPeriod, now), .. staging.Ca.ChainWarnings(topology)];
-            foreach (string warning in warnings)
+            foreach (string warning in CertificateChecks.CaWarnings(ca, topology.CertificateValidityPeriod, now))
             {
                 pipeline.WriteWarning(warning);
             }
