@@ -78,7 +78,7 @@ internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts,
             return false;
         }
 
-        EtcdPod desired = EtcdPod.Parse(EtcdManifest.Write(topology, host.Member))!;
+        EtcdPod desired = EtcdPod.Parse(SecretVariables.KeepFrom(EtcdManifest.Write(topology, host.Member), host.Etcd.Manifest))!;
         return EtcdPod.Parse(host.Etcd.Manifest) is not { } pod || ManifestDrift.Of(pod, desired).Length > 0;
     }
 }

@@ -1,12 +1,18 @@
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Documents.StaticPods;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>Keeps the values that an import has only assumed from being written to a host. Every other command may run.</summary>
 internal static class UnknownSettingsRule
 {
-    public static EtcdHostException? Refusal(ClusterFacts facts, ChangeRequest request)
+    public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
     {
+        if (request is AddMemberRequest add && SecretVariables.Refusal(facts.Topology, add.Added) is { } lacksSecret)
+        {
+            return lacksSecret;
+        }
+
         IReadOnlyList<EtcdMember> members = facts.Topology.Members;
         EtcdMember[] unknown = [.. members.Where(member => member.UnknownSettings is not null)];
         IEnumerable<EtcdMember> affected = request.Operation switch
@@ -19,7 +25,7 @@ internal static class UnknownSettingsRule
             _ => [],
         };
         return affected.FirstOrDefault() is { } first
-            ? new(EtcdError.MemberSettingsUnknown, first, first.UnknownSettings, facts.Refresh) { Subject = first }
+            ? new EtcdHostException(EtcdError.MemberSettingsUnknown, first, first.UnknownSettings, facts.Refresh) { Subject = first }
             : null;
 
         // These commands edit the manifest that is on the host, or that they have moved aside themselves.

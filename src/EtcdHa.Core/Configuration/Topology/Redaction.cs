@@ -42,6 +42,16 @@ internal static partial class Redaction
         return loginEnd > 0 ? Mark + Line(value[loginEnd..]) : Line(value);
     }
 
+    /// <summary>An extended regular expression for a secret name or the login in a URL. It must be matched regardless of case.</summary>
+    public static string Pattern => string.Join('|', SecretWords) + "|:[^/ ]+@";
+
+    /// <summary>Checks whether a value is a URL, or the address of a proxy, with a user name or a password.</summary>
+    public static bool HasLogin(string name, string value)
+    {
+        int scheme = value.IndexOf("://", StringComparison.Ordinal);
+        return scheme < 0 ? IsProxyName(name) && UserInformation(value, 0).End > 0 : UserInformation(value, scheme + "://".Length).End > 0;
+    }
+
     /// <summary>Returns a flag or a variable in the form <c>name=value</c>.</summary>
     public static string Setting(EtcdNameValue setting) => $"{setting.Name}={Value(setting.Name, setting.Value)}";
 

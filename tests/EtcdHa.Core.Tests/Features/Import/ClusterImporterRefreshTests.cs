@@ -139,9 +139,24 @@ public sealed class ClusterImporterRefreshTests
     private static void Edit(TestHost host, string path, string pattern, string replacement)
         => File.WriteAllText(host[path], Regex.Replace(host.Read(path), pattern, replacement));
 
-    private static async Task<TestCluster> BuiltAsync(int members = 2)
+    [Theory]
+    [InlineData(null, Redaction.Mark)]
+    [InlineData(Redaction.Mark, Redaction.Mark)]
+    [InlineData("hunter2", "hunter2")]
+    public async Task A_refresh_takes_a_secret_value_only_if_the_operator_has_put_it_in_the_topology(string? before, string expected)
+    {
+        await using TestCluster cluster = await BuiltAsync(variables: [new("API_TOKEN=hunter2")]);
+
+        EtcdTopology refreshed = await RefreshAsync(
+            cluster, cluster.Topology with { ExtraEnvs = before is null ? [] : [new("API_TOKEN", before)] }, confirms: true);
+
+        Assert.All(refreshed.Members, member => Assert.Equal([new("API_TOKEN", expected)], refreshed.For(member).ExtraEnvs));
+    }
+
+    private static async Task<TestCluster> BuiltAsync(int members = 2, EtcdEnvironmentVariable[]? variables = null)
     {
         TestCluster cluster = await TestCluster.CreateAsync(members);
+        cluster.Topology = cluster.Topology with { ExtraEnvs = variables ?? [] };
         cluster.Topology = cluster.Topology with { ServerCertSans = ["etcd.example.org"], BackupSchedule = new() { KeepLast = 48 } };
         foreach (EtcdMember member in cluster.Topology.Members)
         {
