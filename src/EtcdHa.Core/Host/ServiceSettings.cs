@@ -30,8 +30,8 @@ internal sealed record ServiceSettings(IReadOnlyList<EtcdNameValue> All)
     private static readonly EtcdNameValue[] Implied =
         [new("client-cert-auth", "true"), new("peer-client-cert-auth", "true"), new(EtcdFlags.ListenMetricsUrls, "http://127.0.0.1:2381")];
 
-    // Flags with these words refer to the bootstrap, or to the certificates or the log files of the old hosts.
-    private static readonly string[] HostSpecific = ["discovery", "proxy", "-allowed-", "log-rotation", "-file"];
+    // Flags with these words refer to the bootstrap, or to files on the old hosts.
+    private static readonly string[] HostSpecific = ["discovery", "proxy", "log-rotation", "-file"];
 
     public static HostQuery<ServiceSettings> Query(EtcdProcess process) => new(
         string.Create(CultureInfo.InvariantCulture, $$"""
@@ -113,11 +113,21 @@ internal sealed record ServiceSettings(IReadOnlyList<EtcdNameValue> All)
             "peer-transport-security" => "peer-",
             var other => $"{prefix}{other}.",
         }),
-        YamlList list => [new(prefix + entry.Key.Value, string.Join(',', list.Items.OfType<YamlScalar>().Select(item => item.Value)))],
+        YamlList list =>
+            [new(FlagOf(prefix + entry.Key.Value), string.Join(',', list.Items.OfType<YamlScalar>().Select(item => item.Value)))],
         YamlScalar { IsPlain: true, Value: "null" or "~" } => [],
         YamlScalar scalar => [new EtcdNameValue(prefix + entry.Key.Value, WithUnit(entry.Key.Value, scalar.Value))],
         _ => [],
     });
+
+    // These lists are named differently as flags (securityConfig in etcd's server/embed/config.go).
+    private static string FlagOf(string key) => key switch
+    {
+        "allowed-hostname" => "client-cert-allowed-hostname",
+        "peer-allowed-hostname" => "peer-cert-allowed-hostname",
+        "peer-allowed-cn" => "peer-cert-allowed-cn",
+        _ => key,
+    };
 
     // The configuration file has durations as numbers of nanoseconds, but the flags need a unit. The two Raft timers are milliseconds.
     private static string WithUnit(string name, string value)

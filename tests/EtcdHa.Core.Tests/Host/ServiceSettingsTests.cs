@@ -10,7 +10,7 @@ public sealed class ServiceSettingsTests
     public void Flags_override_variables_and_unusable_settings_are_named()
     {
         (EtcdNameValue[] portable, string[] leftOut) = ServiceSettings.Read(
-            ["etcd", "--name=a", "--max-wals", "7", "--peer-cert-allowed-cn=old", "--client-cert-auth"],
+            ["etcd", "--name=a", "--max-wals", "7", "--peer-cert-allowed-cn=old", "--client-crl-file=/crl", "--client-cert-auth"],
             [
                 "ETCD_MAX_WALS=8",
                 "ETCD_MAX_REQUEST_BYTES=10485760",
@@ -20,8 +20,8 @@ public sealed class ServiceSettingsTests
             ],
             null).Partition(Image);
 
-        Assert.Equal([new("max-request-bytes=10485760"), new("max-wals=7")], portable);
-        Assert.Equal(["log-format", "log-outputs", "peer-cert-allowed-cn"], leftOut);
+        Assert.Equal([new("max-request-bytes=10485760"), new("max-wals=7"), new("peer-cert-allowed-cn=old")], portable);
+        Assert.Equal(["client-crl-file", "log-format", "log-outputs"], leftOut);
     }
 
     [Fact]
@@ -43,6 +43,19 @@ public sealed class ServiceSettingsTests
 
         Assert.Equal([new("cipher-suites=A,B"), new("grpc-keepalive-min-time=5000000000ns"), new("heartbeat-interval=250")], portable);
         Assert.Equal(["peer-client-cert-auth"], leftOut);
+    }
+
+    [Fact]
+    public void The_allowed_names_in_a_configuration_file_get_the_names_of_their_flags()
+    {
+        const string Config = """
+            client-transport-security: { allowed-hostname: [api] }
+            peer-transport-security: { allowed-cn: [etcd] }
+            """;
+
+        Assert.Equal(
+            [new("client-cert-allowed-hostname=api"), new("peer-cert-allowed-cn=etcd")],
+            ServiceSettings.Read([], [], Config).Partition(Image).Portable);
     }
 
     [Theory]

@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.StaticPods;
 
 namespace EtcdHa.Core.Features.Migration;
 
@@ -10,11 +11,6 @@ internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<
 {
     /// <summary>The topology after the migration. The CA key stays in the staging folder.</summary>
     public EtcdTopology Destination => With(New) with { ManagedBy = EtcdManager.EtcdHa };
-
-    /// <summary>The flags that an old member has and a new member lacks, other than URLs and paths.</summary>
-    public IEnumerable<string> NotInherited => Old.SelectMany(m => m.ExtraArgs)
-        .Where(a => !a.Value.Contains('/', StringComparison.Ordinal) && New.Any(m => m.ExtraValue(Combined, a.Name) is null))
-        .Select(a => a.Name).Distinct();
 
     /// <summary>Combines the topology of the old cluster with its new members. They inherit the settings that fit any host.</summary>
     /// <param name="source">The topology. It may already list new members if it was refreshed during the migration.</param>
@@ -35,7 +31,7 @@ internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<
         EtcdTopology combined = TopologyRules.Validate(source with
         {
             CaKeyHost = EtcdTopology.NoCaKeyHost,
-            ExtraArgs = [.. source.ExtraArgs.Where(argument => !hostSpecific.Includes(argument))],
+            ExtraArgs = [.. source.ExtraArgs.Concat(AgreedFlags(source, old)).Where(argument => !hostSpecific.Includes(argument))],
             Patches = [.. source.Patches.Where(patch => !hostSpecific.Includes(patch))],
             Members =
             [
@@ -52,6 +48,28 @@ internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<
 
     /// <summary>Returns the topology that has only the given members, in the order of <see cref="Combined"/>.</summary>
     public EtcdTopology With(IEnumerable<EtcdMember> members) => Combined with { Members = [.. Combined.Members.Intersect(members)] };
+
+    /// <summary>Returns an error if a new member would lack a setting of an old one, other than a URL or a path; otherwise null.</summary>
+    /// <param name="ofServices">The settings with which the old members' services run.</param>
+    public EtcdHaException? SettingsRefusal(IEnumerable<EtcdNameValue> ofServices)
+    {
+        IEnumerable<EtcdNameValue> own = Old.SelectMany(member => member.ExtraArgs.Concat(AsFlags(member.ExtraEnvs)))
+            .Where(flag => LimitsAccess(flag) || !IsPathOrUrl(flag));
+        string[] lost = [.. own.Concat(ofServices.Where(LimitsAccess)).Select(flag => flag.Name).Distinct().Where(IsMissing)];
+        if (lost.Length > 0)
+        {
+            return MigrationErrors.Refused(
+                Combined, $"the new members would lack these etcd settings of the old members: {string.Join(", ", lost)}",
+                "Set them for the whole cluster in the topology, or for each new member with New-EtcdMember. Put a file that they name in "
+                    + $"{Combined.CertificatesDir}/etcd on each new host. To go without a setting, delete it from the topology, and from "
+                    + "a service that has it.");
+        }
+
+        return New.Select(member => SecretVariables.Refusal(Combined, member)).FirstOrDefault(refusal => refusal is not null);
+
+        bool IsMissing(string flag) => New.Select(Combined.For).Any(
+            view => !view.ExtraArgs.Concat(AsFlags(view.ExtraEnvs)).Any(set => set.Name == flag));
+    }
 
     /// <summary>Returns an error if etcd's member list cannot be explained by an interrupted migration; otherwise null.</summary>
     /// <param name="refresh">The command that updates the topology.</param>
@@ -70,6 +88,42 @@ internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<
         string? difference = FindDifference(cluster);
         return difference is null ? null : new(EtcdError.MemberListMismatch, Combined, difference, refresh) { Subject = cluster };
     }
+
+    // Returns the flags of single members that can apply to all: those with one value, and the largest quota, which every database fits.
+    private static IEnumerable<EtcdNameValue> AgreedFlags(EtcdTopology source, EtcdMember[] old)
+    {
+        // etcd exits if it gets a setting both as a flag and as a variable.
+        IEnumerable<EtcdEnvironmentVariable> variables = source.ExtraEnvs.Concat(source.Members.SelectMany(member => member.ExtraEnvs));
+        HashSet<string> taken = [.. source.ExtraArgs.Concat(AsFlags(variables)).Select(flag => flag.Name)];
+        foreach (IGrouping<string, EtcdNameValue> same in old.SelectMany(member => member.ExtraArgs).Distinct().GroupBy(flag => flag.Name))
+        {
+            bool needsOldHost = same.Any(flag => IsPathOrUrl(flag) || flag.Value.Contains("$(", StringComparison.Ordinal));
+            if (needsOldHost || taken.Contains(same.Key))
+            {
+                continue;
+            }
+
+            if (same.Key == EtcdQuota.Flag)
+            {
+                yield return same.MaxBy(flag => EtcdQuota.Parse(flag.Value))!;
+            }
+            else if (same.Count() == 1)
+            {
+                yield return same.First();
+            }
+        }
+    }
+
+    private static IEnumerable<EtcdNameValue> AsFlags(IEnumerable<EtcdEnvironmentVariable> variables) =>
+        from variable in variables
+        let flag = ArgumentRules.FlagOf(variable.Name)
+        where flag is not null
+        select new EtcdNameValue(flag, variable.Value);
+
+    private static bool IsPathOrUrl(EtcdNameValue flag) => flag.Value.Contains('/', StringComparison.Ordinal);
+
+    private static bool LimitsAccess(EtcdNameValue flag)
+        => flag.Name.Contains("allowed-", StringComparison.Ordinal) || flag.Name.EndsWith("-crl-file", StringComparison.Ordinal);
 
     private string? FindDifference(EtcdQuorum cluster)
     {

@@ -18,6 +18,9 @@ internal sealed record OldMember(ClusterContext Context, EtcdMember Member, Host
     /// <summary>Whether an API server runs on the host or has a manifest there.</summary>
     public bool HasApiServer { get; init; }
 
+    /// <summary>The settings of a running service; otherwise empty. The topology lacks those that refer to a file.</summary>
+    public IReadOnlyList<EtcdNameValue> ServiceFlags { get; init; } = [];
+
     /// <summary>Whether EtcdHa knows how to keep etcd from starting again.</summary>
     public bool CanStop => Unit is not null || Etcd.Manifest is not null || Etcd.Stopped is not null;
 
@@ -45,7 +48,13 @@ internal sealed record OldMember(ClusterContext Context, EtcdMember Member, Host
                 : await SavedValue.Unit.ReadAsync(session, cancellationToken);
         }
 
-        return new(context, member, session, etcd, unit) { HasApiServer = apiServer.Text.Length > 0 || apiServer.Processes.Count > 0 };
+        return new(context, member, session, etcd, unit)
+        {
+            HasApiServer = apiServer.Text.Length > 0 || apiServer.Processes.Count > 0,
+            ServiceFlags = unit is not null && etcd.Own is [{ } service]
+                ? (await session.QueryAsync(ServiceSettings.Query(service), cancellationToken)).All
+                : [],
+        };
     }
 
     /// <summary>Saves the name of the unit on the host, because it can be observed only while etcd runs.</summary>

@@ -38,13 +38,51 @@ public sealed class MigrationTopologiesTests
     public void A_topology_that_was_refreshed_during_the_migration_has_the_same_old_members()
         => Assert.Equal(Stacked.Members, MigrationTopologies.Of(Stacked with { Members = [.. Stacked.Members, Added[0]] }, Added).Old);
 
-    [Fact]
-    public void A_flag_that_only_some_old_members_have_is_named()
+    [Theory]
+    [InlineData("max-wals=7", "listen-metrics-urls=http://10.0.0.2:2381", "max-wals=7")]
+    [InlineData("quota-backend-bytes=10000000000", "quota-backend-bytes=8000000000", "quota-backend-bytes=10000000000")]
+    [InlineData("client-cert-allowed-hostname=api", "log-outputs=/var/lib/etcd/log", "client-cert-allowed-hostname=api")]
+    public void New_members_inherit_the_flag_of_a_single_member_and_the_largest_quota(string first, string second, string inherited)
     {
-        EtcdMember first = Stacked.Members[0] with { ExtraArgs = [new("max-wals=7"), new("listen-metrics-urls=http://10.0.0.1:2381")] };
+        var topologies = MigrationTopologies.Of(WithFlags(first, second), Added);
 
-        Assert.Equal(["max-wals"], MigrationTopologies.Of(Stacked with { Members = [first, Stacked.Members[1]] }, Added).NotInherited);
+        Assert.Equal([new(inherited)], topologies.Destination.ExtraArgs);
+        Assert.Null(topologies.SettingsRefusal([]));
     }
+
+    [Theory]
+    [InlineData("max-wals=7", "max-wals=8")]
+    [InlineData("client-crl-file=/etc/kubernetes/pki/etcd/crl.pem", "max-wals=8")]
+    [InlineData("peer-cert-allowed-hostname=10.0.0.2", "max-wals=8")]
+    public void A_flag_that_cannot_be_inherited_is_refused_until_the_new_members_have_it(string first, string second)
+    {
+        EtcdTopology source = WithFlags(first, second);
+        EtcdNameValue flag = new(first);
+
+        EtcdHaException? refusal = MigrationTopologies.Of(source, Added).SettingsRefusal([]);
+
+        Assert.Equal(EtcdError.MigrationRefused, refusal?.Id);
+        Wording.Mentions(refusal!.Message, flag.Name);
+        Assert.Null(MigrationTopologies.Of(source, Added.Select(member => member with { ExtraArgs = [flag] })).SettingsRefusal([]));
+    }
+
+    [Fact]
+    public void A_limit_that_only_a_service_or_a_variable_of_one_member_has_is_refused()
+    {
+        EtcdNameValue[] service = [new("client-crl-file=/etc/etcd/crl.pem"), new("log-outputs=/var/log/etcd")];
+        EtcdTopology withList = Stacked with { ExtraArgs = [new("client-crl-file=/etc/kubernetes/pki/etcd/crl.pem")] };
+        EtcdMember limited = Stacked.Members[0] with { ExtraEnvs = [new("ETCD_CLIENT_CERT_ALLOWED_HOSTNAME=api")] };
+
+        Assert.Equal(EtcdError.MigrationRefused, MigrationTopologies.Of(Stacked, Added).SettingsRefusal(service)?.Id);
+        Assert.Null(MigrationTopologies.Of(withList, Added).SettingsRefusal(service));
+        Assert.Equal(
+            EtcdError.MigrationRefused, MigrationTopologies.Of(Stacked with { Members = [limited] }, Added).SettingsRefusal([])?.Id);
+    }
+
+    [Fact]
+    public void A_secret_that_only_the_old_hosts_have_is_refused() => Assert.Equal(
+        EtcdError.SecretVariableUnknown,
+        MigrationTopologies.Of(Stacked with { ExtraEnvs = [new("API_TOKEN", Redaction.Mark)] }, Added).SettingsRefusal([])?.Id);
 
     // The hosts have recorded a migration to new0, new1 and new2. The topology was refreshed when new0 and new1 had joined.
     [Theory]
@@ -116,4 +154,9 @@ public sealed class MigrationTopologiesTests
                 [topologies.Combined.Members.FirstOrDefault(m => m.Name == name.TrimEnd('*'))?.PeerUrl(Stacked) ?? "https://10.9.9.9:2380"],
         };
     }
+
+    private static EtcdTopology WithFlags(string first, string second) => Stacked with
+    {
+        Members = [Stacked.Members[0] with { ExtraArgs = [new(first)] }, Stacked.Members[1] with { ExtraArgs = [new(second)] }],
+    };
 }
