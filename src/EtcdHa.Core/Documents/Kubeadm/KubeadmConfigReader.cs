@@ -5,7 +5,11 @@ using EtcdHa.Core.Configuration.Yaml;
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>A parsed kubeadm configuration file, with warnings about the parts that are ignored.</summary>
-internal sealed record KubeadmConfigFile(string Source, KubeadmEtcdConfig Config, IReadOnlyList<string> Warnings);
+internal sealed record KubeadmConfigFile(string Source, KubeadmEtcdConfig Config, IReadOnlyList<string> Warnings)
+{
+    /// <summary>Whether the file names a folder with patches, which <see cref="Config"/> lacks.</summary>
+    public bool HasPatches { get; init; }
+}
 
 /// <summary>
 /// Reads a kubeadm configuration file (v1beta1 to v1beta4) without applying defaults. An unknown or duplicate field is an error. kubeadm
@@ -31,7 +35,9 @@ internal sealed class KubeadmConfigReader
         KubeadmDocuments documents = KubeadmDocuments.Read(text, source);
         var reader = new KubeadmConfigReader(source, documents.ApiVersion);
         KubeadmEtcdConfig config = reader.Init(documents.InitConfiguration, new() { ApiVersion = documents.ApiVersion });
-        return new(source, reader.Cluster(documents.ClusterConfiguration, config), reader.Warnings(documents));
+        config = reader.Cluster(documents.ClusterConfiguration, config);
+        bool hasPatches = reader._unused.Remove("patches");
+        return new(source, config, reader.Warnings(documents)) { HasPatches = hasPatches };
     }
 
     private KubeadmEtcdConfig Init(YamlMap? document, KubeadmEtcdConfig config)
@@ -172,13 +178,6 @@ internal sealed class KubeadmConfigReader
         {
             _warnings.Add(
                 $"{_source}: ignored document kinds that do not affect etcd: {string.Join(", ", documents.IgnoredKinds)}.");
-        }
-
-        if (_unused.Remove("patches"))
-        {
-            _warnings.Add(
-                $"{_source}: kubeadm patches are not imported. If a patch adds etcd flags or environment variables, "
-                + "set them with -ExtraArgs and -ExtraEnvs.");
         }
 
         if (_unused.Count > 0)

@@ -78,6 +78,11 @@ internal static class EditImport
             throw Unsupported(edit, "initial-cluster-state is no setting. Install-EtcdCluster -DisableBootstrap changes it on the hosts.");
         }
 
+        if (edit.Kind == GeneratedFile.KubeadmConfig && ConfigIn(edit.Text).HasPatches)
+        {
+            throw Unsupported(edit, "it names a folder with patches on the host. Put these patches in the topology's field 'patches'.");
+        }
+
         if (!after.Topology.Members.Any(member => member.Name == edit.Member!.Name))
         {
             throw Unsupported(edit, "it renames the member.");
@@ -85,8 +90,10 @@ internal static class EditImport
 
         return new(edit, before.Topology, after.Topology);
 
-        string? StateIn(string text) => KubeadmConfigReader.Read(text.TrimStart('\uFEFF'), edit.Path).Config.ExtraArgs
-            .LastOrDefault(argument => argument.Name == "initial-cluster-state")?.Value;
+        KubeadmConfigFile ConfigIn(string text) => KubeadmConfigReader.Read(text.TrimStart('\uFEFF'), edit.Path);
+
+        string? StateIn(string text)
+            => ConfigIn(text).Config.ExtraArgs.LastOrDefault(argument => argument.Name == "initial-cluster-state")?.Value;
     }
 
     private static ValidatedTopology ReadText(EtcdTopology topology, StagedEdit edit, string text)

@@ -108,6 +108,7 @@ public sealed class StagedEditTests : CommandTest
     [InlineData("a/kubeadmcfg.yaml", "10.0.0.6", "10.0.0.66")]
     [InlineData("a/kubeadmcfg.yaml", ":2379", ":2479")]
     [InlineData("a/kubeadmcfg.yaml", "value: new", "value: existing")]
+    [InlineData("a/kubeadmcfg.yaml", "nodeRegistration:", "patches: { directory: /root/patches }\nnodeRegistration:")]
     [InlineData("a/etcd.yaml", "--name=a", "--name=x")]
     public void An_edit_that_cannot_be_imported_changes_nothing_and_Force_discards_it(string file, string old, string edited)
     {
