@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.BackupTimer;
@@ -34,12 +35,16 @@ internal static partial class BackupCopy
         }
 
         string names = $"\"cluster\": {JsonSerializer.Serialize(topology.ToString())}, \"source\": {JsonSerializer.Serialize(member.Name)}";
+
+        // Only the snapshot is encrypted, so the files beside it must have no secrets.
+        EtcdTopology saved = Portable(copy.EncryptionCertificate is null ? topology : SecretVariables.Hide(topology));
         return string.Create(CultureInfo.InvariantCulture, $"""
             queue={QueuePath} copy_status={StatusPath} copy_log={LogPath} copy_timeout={(int)copy.Timeout.TotalSeconds}
             manifest={MemberItems.ManifestPath} manifest_name={PosixShell.Quote(member.Name + ".yaml")}
             json_names={PosixShell.Quote(names)}
             certificate={PosixShell.Quote(copy.EncryptionCertificate ?? "")}
-            topology={PosixShell.Quote(TopologyFile.Write(Portable(topology) with { BackupSchedule = schedule }))}
+            secret_pattern={PosixShell.Quote(Redaction.Pattern)}
+            topology={PosixShell.Quote(TopologyFile.Write(saved with { BackupSchedule = schedule }))}
             {CheckFunction(copy)}{ShellScript.Load("backup-copy.sh")}
             """);
     }

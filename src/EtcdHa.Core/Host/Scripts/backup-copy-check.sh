@@ -11,6 +11,11 @@ copy_problem() {
     for program in $copy_tools; do
         command -v "$program" > /dev/null || { echo "tool|the program $program was not found"; return; }
     done
+    # sh reports only the result of a pipeline's last program, so a failed copy would count as done.
+    if ! command -v bash > /dev/null && printf '%s\n' "$copy_command" | grep -qE '(^|[^|])[|]([^|]|$)'; then
+        echo 'tool|the program bash was not found, and a copy command with a pipeline needs it'
+        return
+    fi
     [ -n "$credentials" ] || return 0
     [ -f "$credentials" ] || { printf 'credentials|the credentials file %s does not exist\n' "$credentials"; return; }
     case $(stat -L -c %u:%a -- "$credentials") in

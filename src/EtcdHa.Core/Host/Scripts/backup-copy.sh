@@ -1,7 +1,13 @@
 # shellcheck shell=sh disable=SC2154
 # The functions with which backup.sh copies backups to other storage. BackupCopy.cs adds the function copy_problem and these variables:
-# $copy_command, $copy_timeout, $credentials, $certificate, $topology, $json_names, $manifest and $manifest_name.
+# $copy_command, $copy_timeout, $credentials, $certificate, $topology, $json_names, $secret_pattern, $manifest and $manifest_name.
 # The callers test the result of these functions, which disables "set -e". The functions therefore check every command.
+
+# Only the snapshot of a copy is encrypted. The removed words and the image's digest only look like secrets.
+may_copy_manifest() {
+    [ -f "$manifest" ] || return 1
+    [ -z "$certificate" ] || ! sed -E 's/(initial.cluster|auth).token|@sha256//Ig' -- "$manifest" | grep -qiE -e "$secret_pattern"
+}
 
 # Saves the files that describe the new backup in the queue. They stay there until the backup has been copied.
 enqueue() {
@@ -11,7 +17,7 @@ enqueue() {
     rm -rf -- "$entry" && mkdir -p -- "$entry/manifests" &&
         printf '%sclusterId: "%s"\nclusterUid: %s\n' "$topology" "$cluster" "$json_uid" > "$entry/topology.yaml" &&
         cat -- "$ca_file" > "$entry/ca.crt" &&
-        { [ ! -f "$manifest" ] || cat -- "$manifest" > "$entry/manifests/$manifest_name"; } &&
+        { ! may_copy_manifest || cat -- "$manifest" > "$entry/manifests/$manifest_name"; } &&
         printf '{\n  "path": "%s",\n  %s,\n  "clusterId": "%s",\n  %s,\n  "time": "%s",\n  "snapshot": { %s, %s }\n}\n' \
             "$name" "$json_names" "$cluster" "\"clusterUid\": $json_uid, \"timeline\": \"$timeline\", \"hasLeader\": $with_leader" "$time" \
             "\"path\": \"$name\", \"length\": $size, \"sha256\": \"$sha256\"" \
@@ -32,7 +38,7 @@ encrypt() { # SNAPSHOT TARGET
 run_copy_command() ( # FOLDER NAME
     unset ETCDCTL_API ETCDCTL_ENDPOINTS ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
     export HOME="${HOME:-/root}" BACKUP_DIR="$1" BACKUP_NAME="$2"
-    # With pipefail, a command such as "rclone copy | logger" fails if rclone fails. dash lacks that option.
+    # With pipefail, a command such as "rclone copy | logger" fails if rclone fails. Without bash, copy_problem allows no pipeline.
     if command -v bash > /dev/null; then set -- bash -o pipefail; else set -- /bin/sh; fi
     set -- timeout -k 10 "$copy_timeout" "$@" -ec "$copy_command"
     if [ -n "$credentials" ]; then
