@@ -26,6 +26,9 @@ internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMemb
     /// <summary>The members before the operation gives them other hosts; empty if it does not.</summary>
     public IReadOnlyList<EtcdMember> FormerMembers { get; init; } = [];
 
+    /// <inheritdoc cref="MemberTarget.ListedPeerUrls"/>
+    public IReadOnlyList<IReadOnlyList<string>> ListedPeerUrls { get; init; } = [];
+
     /// <inheritdoc cref="MemberTarget.FindsDrift"/>
     public bool FindsDrift { get; init; }
 
@@ -34,6 +37,7 @@ internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMemb
         => new(Topology, member, session?.HostName ?? "", StagingPath)
         {
             Settings = Settings,
+            ListedPeerUrls = ListedPeerUrls,
             FindsDrift = FindsDrift,
             Kept = Kept.GetValueOrDefault(member.Name),
             DropsFurtherCas = WithFurtherCas.Contains(member.Name),

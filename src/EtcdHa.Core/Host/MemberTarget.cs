@@ -29,8 +29,15 @@ internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string Ho
     /// <summary>The manifest that kubeadm on the host has generated; null if EtcdHa generates it.</summary>
     public string? GeneratedManifest { get; init; }
 
+    /// <summary>
+    /// The peer URLs of each member in etcd's member list; empty outside a membership change. etcd joins only if --initial-cluster has
+    /// exactly these (ValidateClusterAndAssignIDs).
+    /// </summary>
+    public IReadOnlyList<IReadOnlyList<string>> ListedPeerUrls { get; init; } = [];
+
     /// <summary>The manifest that the host should have.</summary>
-    public string Manifest => GeneratedManifest ?? Kept?.Edit(Topology, Member) ?? EtcdManifest.Write(Topology, Member);
+    public string Manifest
+        => FurtherPeerUrls.Add(GeneratedManifest ?? Kept?.Edit(Topology, Member) ?? EtcdManifest.Write(Topology, Member), ListedPeerUrls);
 
     /// <summary>The image in <see cref="Manifest"/>.</summary>
     public string Image => EtcdManifest.ImageOf(Topology, Kept?.Text);

@@ -83,9 +83,8 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
     // wrong listen address, may be the very reason why the member is down.
     private static bool CanReplace(EtcdPod edited, EtcdPod desired)
     {
-        string[] fixedFlags =
-            [.. CertificatePaths.Flags.Values, CertificatePaths.PeerCaFlag, "data-dir", WalVolume.Flag, "initial-advertise-peer-urls"];
-        return HasDesiredLocations() && HasOnlyKnownFlags() && ListensAsDesired();
+        string[] fixedFlags = [.. CertificatePaths.Flags.Values, CertificatePaths.PeerCaFlag, "data-dir", WalVolume.Flag];
+        return HasDesiredLocations() && FurtherPeerUrls.Advertises(edited, desired) && HasOnlyKnownFlags() && ListensAsDesired();
 
         bool HasDesiredLocations()
             => fixedFlags.All(flag => edited.Settings.GetValueOrDefault(flag) == desired.Settings.GetValueOrDefault(flag));

@@ -87,6 +87,15 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Equal(isComplete, (await TakeAsync(cluster, Health(), _files.Path)).IsComplete);
     }
 
+    [Fact]
+    public async Task A_backup_has_the_manifest_of_a_stopped_member()
+    {
+        await using TestCluster cluster = await StartAsync();
+        File.Move(cluster.Host[MemberItems.ManifestPath], cluster.Host[MemberItems.StoppedManifestPath]);
+
+        Assert.Empty((await TakeAsync(cluster, Health(), _files.Path)).MissingFiles);
+    }
+
     [Theory]
     [InlineData("a.db.gz", EtcdCompression.Gzip, "gzip -dc a.db.gz")]
     [InlineData("a.db.zst", EtcdCompression.Zstd, "zstd -dc a.db.zst")]
