@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
@@ -70,9 +69,12 @@ internal sealed class BackupInspector(ClusterContext context)
         {
             string caPath = member.PathOf(context.Topology, KubeadmCertificates.CaCertificateFile);
             HostSession session = await context.Hosts.OpenUnlessSilentAsync(member, token);
-            HostQuery<IReadOnlyDictionary<string, string>> texts = InstallFacts.TextsOf([MemberItems.ManifestPath, caPath]);
+            HostQuery<IReadOnlyDictionary<string, string>> texts = InstallFacts.TextsOf([caPath]);
             HostAnswer answer = await session.QueryAsync(
-                [texts, KubeletFacts.Query, ClusterRecord.Query, ScheduledBackup.Query, DataDirectoryState.Query(context.Topology, member)],
+                [
+                    texts, HostEtcd.AnyManifestQuery, KubeletFacts.Query, ClusterRecord.Query, ScheduledBackup.Query,
+                    DataDirectoryState.Query(context.Topology, member),
+                ],
                 token);
             found.Answers.Add((member, answer));
             if (answer.Of(texts).TryGetValue(caPath, out string? ca))
@@ -80,7 +82,7 @@ internal sealed class BackupInspector(ClusterContext context)
                 cas.Add(Pem.OnlyCertificates(ca));
             }
 
-            if (answer.Of(texts).TryGetValue(MemberItems.ManifestPath, out string? manifest))
+            if (answer.Of(HostEtcd.AnyManifestQuery) is { } manifest)
             {
                 found.Manifests[member.Name] = manifest;
                 if (ManifestDifference.ImageOf(manifest) is { } image)

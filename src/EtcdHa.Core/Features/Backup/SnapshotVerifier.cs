@@ -121,7 +121,7 @@ internal static class SnapshotVerifier
         }
 
         string? manifest = topology.ManagedBy == EtcdManager.Kubeadm
-            ? await (await hosts.OpenAsync(member, cancellationToken)).QueryAsync(HostEtcd.ManifestQuery, cancellationToken)
+            ? await (await hosts.OpenAsync(member, cancellationToken)).QueryAsync(HostEtcd.AnyManifestQuery, cancellationToken)
             : null;
         if (RestoreRequest.VersionRefusal(EtcdManifest.ImageOf(topology, manifest), snapshot) is { } refusal)
         {
