@@ -77,10 +77,13 @@ internal sealed class KubeletCheck : IHostCheck
             return Pass(EtcdHostCheckKind.KubeletVersion, version, version);
         }
 
+        // An import takes the topology's version from the manifest, which is no reason to downgrade a kubelet.
+        string remedy = release > KubeletRelease.Read(desired)
+            ? "This kubelet can stay. To get the manifest of its version, set the topology's Kubernetes version to it."
+            : $"Install kubelet {desired} on the host, or set the topology's Kubernetes version to the installed kubelet version.";
         CheckResult warning = Warn(
             EtcdHostCheckKind.KubeletVersion, $"{version}, but the topology specifies {desired}",
-            $"Install kubelet {desired} on the host, or set the topology's Kubernetes version to the installed kubelet version. "
-            + "The etcd manifest is generated for the version in the topology.");
+            $"{remedy} The etcd manifest is generated for the version in the topology.");
         return warning with { Value = version };
     }
 }

@@ -1,8 +1,10 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Kubelet;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
@@ -33,6 +35,9 @@ internal static class ManifestImport
         MemberImport[] imports = [.. members.Zip(pods, (member, pod) => new MemberImport(member, pod, peers, sharedSans))];
         string? token = MostHosts.Say(imports.Where(import => import.Token is not null), import => import.Token, members.Count)?.Value;
 
+        // A hand-written manifest resembles that of some kubeadm only by chance, so a version that the hosts show wins.
+        bool hasVersion = (settings.ConfiguredVersion ?? settings.KubeletVersion) is not null;
+        bool comparesManifests = !hasVersion || manifests.Values.Any(HasVolumesOfKubeadm);
         ValidatedTopology best = BestCandidate(Versions(tag, settings), CandidateFor, settings).Topology;
         EtcdTopology result = WithAbsentMembers(best.Topology with { Patches = [] }, settings);
         if (name != EtcdImage.DefaultName || digest is not null)
@@ -59,7 +64,7 @@ internal static class ManifestImport
                 joined => joined with { Patches = [mounts], ManagedBy = settings.ManagedBy });
             (string Generated, string Found)[] texts =
             [
-                .. members.Zip(canonical).Where(m => !m.First.IsEquivalent)
+                .. members.Zip(canonical).Where(m => comparesManifests && !m.First.IsEquivalent)
                     .Select(m => (GenerateManifest(topology.Topology, m.First), m.Second)),
             ];
             return new Candidate(topology, texts.Sum(m => Distance(m.Generated, m.Found)), isDefaultTag, version)
@@ -67,6 +72,12 @@ internal static class ManifestImport
                 HasSameFlagOrder = texts.All(m => m.Generated == m.Found || FlagOrder.Like(m.Generated, m.Found) == m.Generated),
             };
         }
+    }
+
+    private static bool HasVolumesOfKubeadm(EtcdPod pod)
+    {
+        IEnumerable<string> names = (pod.Outline()["spec"]!["volumes"] as JsonArray ?? []).OfType<JsonObject>().Select(v => $"{v["name"]}");
+        return names.Contains("etcd-certs") && names.Contains("etcd-data");
     }
 
     // Throws the first version's error if no version can express the settings.
@@ -159,7 +170,11 @@ internal static class ManifestImport
         }
 
         string?[] named = [settings.ConfiguredVersion, settings.KubeletVersion];
-        return from v in candidates.Union(all.Where(v => named.Contains($"v1.{v.Release.Minor}.{v.Patch}")))
+        IEnumerable<(KubernetesRelease Release, int Patch)> onHosts = all.Where(v => named.Contains($"v1.{v.Release.Minor}.{v.Patch}"));
+
+        // The table may lack the kubelet's patch release.
+        int? kubeletMinor = KubeletRelease.Read(settings.KubeletVersion)?.Minor;
+        return from v in candidates.Union(onHosts).Union(all.Where(v => v.Release.Minor == kubeletMinor).TakeLast(1))
                from api in Apis(v.Release, settings)
                select (new KubernetesVersion(1, v.Release.Minor, v.Patch), api);
     }
@@ -224,9 +239,9 @@ internal static class ManifestImport
         private (int, bool, bool, bool, bool, bool, int, int) Rank(ObservedSettings settings) => (
             -Distance,
             settings.ConfiguredVersion == Version.ToString(),
+            KubeletRelease.Read(settings.KubeletVersion)?.Minor == Version.Minor,
             IsDefaultTag,
             settings.KubeletVersion == Version.ToString(),
-            KubernetesVersion.TryParse(settings.KubeletVersion, out KubernetesVersion kubelet) && kubelet.Minor == Version.Minor,
             HasSameFlagOrder,
             Version.Minor,
             Version.Patch);

@@ -152,7 +152,7 @@ internal static partial class FirstTopology
             KubernetesVersion = kubernetesVersion,
             ConfiguredVersion = ReadField(config, ConfiguredVersion()),
             KubeadmApiVersion = apiVersion,
-            KubeletVersion = hosts[0].KubeletVersion,
+            KubeletVersion = hosts.Select(host => host.KubeletVersion).FirstOrDefault(version => version is not null),
             KeyAlgorithm = server?.KeyAlgorithm,
             CertificateValidity = leafValidity,
             CaCertificateValidity = caValidity,

@@ -75,6 +75,31 @@ public sealed class ManifestImportTests
         Assert.Equal((expected, null), (topology.KubernetesVersion, topology.ImageTag));
     }
 
+    [Theory]
+    [InlineData(null, "v1.33.4", "v1.33.4")]
+    [InlineData(null, "v1.33.99", "v1.33.13")]
+    [InlineData("v1.33.4", null, "v1.33.4")]
+    public void A_manifest_that_kubeadm_has_not_written_says_nothing_about_the_Kubernetes_version(
+        string? configured, string? kubelet, string expected)
+    {
+        const string Manifest = """
+            spec:
+              hostNetwork: true
+              containers:
+              - name: etcd
+                image: registry.k8s.io/etcd:3.5.16-0
+                command: [etcd, "--name=infra0", "--data-dir=/var/lib/etcd"]
+                volumeMounts: [{ name: data, mountPath: /var/lib/etcd }]
+              volumes:
+              - { name: data, hostPath: { path: /var/lib/etcd } }
+            """;
+        ObservedMember member = new("etcd", "infra0", ["https://10.0.0.6:2380"], ["https://10.0.0.6:2379"], Manifest);
+
+        EtcdTopology topology = ManifestImport.Read([member], new() { ConfiguredVersion = configured, KubeletVersion = kubelet }).Topology;
+
+        Assert.Equal((expected, "3.5.16-0"), (topology.KubernetesVersion, topology.ImageTag));
+    }
+
     [Fact]
     public void A_service_gets_the_newest_Kubernetes_version_that_has_the_same_etcd_minor_version()
     {
