@@ -484,9 +484,9 @@ internal sealed class ClusterFactsReader(
     {
         var named = from host in facts.Members
                     from known in host.KnownMembers.Take(MostHosts.MaxAddresses)
-                    let address = MemberUrl.Parse(known.PeerUrl)?.Host
-                    where address is not null && !topology.HasMemberAt(address)
-                    select (Witness: host.Member, Address: address, Description: $"{known.Name} at {known.PeerUrl}");
+                    let url = known.PeerUrlFor(topology)
+                    where url is not null && !topology.HasMemberAt(url.Host)
+                    select (Witness: host.Member, Address: url.Host, Description: $"{known.NameOrHost} at {url}");
         string?[] found = await Task.WhenAll(named.DistinctBy(peer => peer.Address).Select(
             async peer => await AnswersAsync(peer.Address, peer.Witness) ? peer.Description : null));
         return [.. found.OfType<string>()];

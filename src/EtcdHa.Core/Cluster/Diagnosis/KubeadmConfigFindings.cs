@@ -176,8 +176,8 @@ internal static class KubeadmConfigFindings
     private static IEnumerable<string> MissingPeers(ClusterFacts facts, string initialCluster, EtcdCommandLine settings)
     {
         IEnumerable<string?> peers =
-            EtcdClusterMember.ListOf(settings[InitialCluster] ?? "").Concat(facts.MemberList ?? []).Select(entry => entry.Host);
-        return EtcdClusterMember.ListOf(initialCluster).Where(entry => !peers.Contains(entry.Host)).Select(entry => entry.Name);
+            InitialClusterFlag.MembersOf(settings).Concat(facts.MemberList ?? []).Select(entry => entry.Host);
+        return InitialClusterFlag.Parse(initialCluster).Where(entry => !peers.Contains(entry.Host)).Select(entry => entry.NameOrHost);
     }
 
     private static string DescribeFlags(ClusterFacts facts, EtcdNameValue[] flags, EtcdCommandLine settings)

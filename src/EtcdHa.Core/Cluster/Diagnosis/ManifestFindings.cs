@@ -1,6 +1,8 @@
 using System.Text;
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
@@ -20,7 +22,8 @@ internal static class ManifestFindings
             Finding? finding = FindDataInContainer(facts, host)
                 ?? FindMovedManifest(facts, host)
                 ?? FindMissingManifest(facts, host)
-                ?? FindInvalidManifest(facts, host);
+                ?? FindInvalidManifest(facts, host)
+                ?? FindInvalidInitialCluster(facts, host);
             if (finding is not null)
             {
                 yield return finding;
@@ -146,6 +149,43 @@ internal static class ManifestFindings
 
         return new(
             ManifestInvalid, Warning, host.Member.Name, $"{MemberItems.ManifestPath} does not exist, so etcd cannot start again", putBack);
+    }
+
+    // etcd reads the flag only when it starts without data.
+    private static Finding? FindInvalidInitialCluster(ClusterFacts facts, HostFacts host)
+    {
+        if ((host.Etcd.NextStart ?? host.UnitSettings) is not { } settings)
+        {
+            return null;
+        }
+
+        EtcdMember member = host.Member;
+        bool isFirstStart = !facts.IsBootstrapped && host.ClusterId is null && !host.Etcd.IsRunning;
+        string? fault = isFirstStart ? InitialClusterFlag.BootstrapFault(settings) : InitialClusterFlag.SyntaxFault(settings);
+        if (fault is null)
+        {
+            return null;
+        }
+
+        string place = HostKind.Of(facts.Topology).HasStaticPod ? MemberItems.ManifestPath : "the settings of etcd's unit";
+        string evidence = $"--initial-cluster in {place} {fault}";
+        if (!isFirstStart)
+        {
+            return new(ManifestInvalid, Info, member.Name, $"{evidence}. A member that has data ignores the flag");
+        }
+
+        Proposal install = facts.Commands.OnCluster(
+            $"Install the cluster with the members {Proposals.Names(facts.Topology.Members)}.", "Install-EtcdCluster",
+            ClusterOperation.Install);
+        Proposal correct = Proposals.Manual(
+            Effect.CorrectsSettings,
+            $"On every host of the cluster, set --initial-cluster in {place} to the same list. It needs name=URL for each member, "
+                + $"separated by commas, as in {facts.Topology.InitialCluster()}.",
+            member);
+        return new(ManifestInvalid, Critical, member.Name, evidence, install.When(facts.Topology.ManagedBy == EtcdManager.EtcdHa), correct)
+        {
+            Stops = [member.Name],
+        };
     }
 
     // The search for causes reports the manifest of a member that is down.

@@ -159,6 +159,13 @@ internal static class Planner
             return facts.Commands.IfHostsAreGone(step);
         }
 
+        // The first installation makes the topology's members the whole cluster.
+        bool buildsFromGuess = step.Request?.Operation == ClusterOperation.Install && facts.IsMemberListGuessed && !facts.IsBootstrapped;
+        if (buildsFromGuess && !step.Answers.HasFlag(NoOtherMemberExists))
+        {
+            return facts.Commands.IfNoOtherMember(step);
+        }
+
         bool givesUpMember = step.Kind is EtcdActionKind.Repair or EtcdActionKind.Remove && step.Members.Count == 1;
         if (!givesUpMember || step.Conditions.Count > 0)
         {

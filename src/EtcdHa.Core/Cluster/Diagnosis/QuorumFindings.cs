@@ -67,13 +67,20 @@ internal static class QuorumFindings
 
     public static IEnumerable<Finding> FindGuessedMemberList(ClusterFacts facts)
     {
+        if (facts.Topology.MemberListGuessed && facts.ListVerdict.Reason is null)
+        {
+            yield return new Finding(
+                MemberListGuessed, Info, null, "the import had to guess the members, and etcd now lists the same ones",
+                facts.Commands.Refresh());
+        }
+
         if (facts.ListVerdict.Reason is not { } reason || !MayBeInstalled(facts))
         {
             yield break;
         }
 
         string evidence = $"the cluster may have more members than {Proposals.Names(facts.Topology.Members)}, because {reason}";
-        bool isEmpty = RunsWithoutData(facts);
+        bool isEmpty = facts.RunsWithoutData;
         if (isEmpty)
         {
             evidence += ". The cluster in the topology runs, but has no data";
@@ -227,7 +234,7 @@ internal static class QuorumFindings
         IEnumerable<string> causes = SameCause.Merge(failed, member => member.Name, member => facts.StatusOf(member).Reason + ".");
         return new Finding(
             NeverStarted, Critical, null, $"the cluster is installed, but has never started: {string.Join(' ', causes)}",
-            facts.Commands.FinishInstallation(failed));
+            [.. facts.Commands.FinishInstallation(failed), facts.Commands.ImportFromOtherNode().When(facts.IsMemberListGuessed)]);
     }
 
     private static Finding ReportNotInstalled(ClusterFacts facts)
@@ -281,9 +288,6 @@ internal static class QuorumFindings
         bool reportsUnknownId = facts.ClusterId is null && facts.Health.Any(row => row.ClusterId is not null);
         return hasOtherData || runsOtherEtcd || reportsUnknownId;
     }
-
-    private static bool RunsWithoutData(ClusterFacts facts)
-        => facts.HasQuorum && facts.Served.Count > 0 && facts.Served.Values.All(data => data.Revision <= KnownRevision.Empty);
 
     private static bool CanConfirmMemberList(ClusterFacts facts)
     {

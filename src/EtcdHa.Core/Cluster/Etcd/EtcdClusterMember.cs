@@ -25,6 +25,9 @@ internal sealed record EtcdClusterMember(
 
     public string? Host => Url?.Host;
 
+    /// <summary>What a message calls an entry that may have no name.</summary>
+    public string NameOrHost => TerminalText.Line(Name.Length > 0 ? Name : Host ?? string.Join(',', PeerUrls));
+
     /// <summary>The usual peer URL of the host in the client URLs. Unlike the peer URLs, they are updated at each start.</summary>
     public MemberUrl? UrlAtClientHost => ParsedClientUrls.FirstOrDefault(url => url.IsRoutable) is { } client
         ? new("https", client.Host, ParsedPeerUrls.FirstOrDefault()?.Port ?? 2380)
@@ -38,13 +41,13 @@ internal sealed record EtcdClusterMember(
         return advertised.Length > 0 && published.Length > 0 && !advertised.Intersect(published).Any();
     }
 
+    /// <summary>Returns the peer URL at which a topology knows the member, or else the first that is not local.</summary>
+    public MemberUrl? PeerUrlFor(EtcdTopology topology)
+        => ParsedPeerUrls.Where(url => !url.IsLocal).OrderByDescending(url => topology.HasMemberAt(url.Host)).FirstOrDefault();
+
     /// <summary>Returns an entry without an ID.</summary>
     public static EtcdClusterMember At(string name, string peerUrl) => new("", name, [peerUrl], [], IsLearner: false);
 
     public static EtcdClusterMember Of(EtcdSnapshotMember stored)
         => new(stored.Id, stored.Name, stored.PeerUrls, stored.ClientUrls, stored.IsLearner);
-
-    /// <summary>Parses the value of --initial-cluster.</summary>
-    public static IReadOnlyList<EtcdClusterMember> ListOf(string initialCluster)
-        => [.. initialCluster.Split(',').Select(e => e.Split('=', 2)).Where(e => e.Length == 2).Select(e => At(e[0], e[1]))];
 }

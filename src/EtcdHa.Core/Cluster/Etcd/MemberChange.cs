@@ -17,14 +17,14 @@ internal abstract record MemberChange
 }
 
 /// <summary>Adds a learner. Do not send it to etcd 3.3 or older, which has no learners and would add a voter.</summary>
-internal sealed record LearnerAdded(string PeerUrl) : MemberChange
+internal sealed record LearnerAdded(params IReadOnlyList<string> PeerUrls) : MemberChange
 {
-    public override bool IsDone(IReadOnlyList<EtcdQuorumMember> members) => members.Any(m => m.PeerUrls.Contains(PeerUrl));
+    public override bool IsDone(IReadOnlyList<EtcdQuorumMember> members) => members.Any(m => m.PeerUrls.Contains(PeerUrls[0]));
 
     public override Task SendAsync(ClusterClient cluster, CancellationToken cancellationToken) => cluster.MemberAddAsync(
-        new MemberAddRequest { PeerURLs = { PeerUrl }, IsLearner = true }, cancellationToken: cancellationToken).ResponseAsync;
+        new MemberAddRequest { PeerURLs = { PeerUrls }, IsLearner = true }, cancellationToken: cancellationToken).ResponseAsync;
 
-    public override string ToString() => $"add {PeerUrl} as a learner";
+    public override string ToString() => $"add {string.Join(',', PeerUrls)} as a learner";
 }
 
 /// <summary>Promotes a learner to a voter.</summary>
@@ -42,14 +42,15 @@ internal sealed record LearnerPromoted(string Id) : MemberChange
 /// Changes a member's peer URL. Send it only for a voter, because some etcd 3.5 and 3.6 releases promote a learner when its peer URL
 /// changes.
 /// </summary>
-internal sealed record MemberMoved(string Id, string PeerUrl) : MemberChange
+internal sealed record MemberMoved(string Id, IReadOnlyList<string> PeerUrls) : MemberChange
 {
-    public override bool IsDone(IReadOnlyList<EtcdQuorumMember> members) => members.Any(m => m.Id == Id && m.PeerUrls.Contains(PeerUrl));
+    public override bool IsDone(IReadOnlyList<EtcdQuorumMember> members)
+        => members.Any(m => m.Id == Id && m.PeerUrls.Contains(PeerUrls[0]));
 
     public override Task SendAsync(ClusterClient cluster, CancellationToken cancellationToken) => cluster.MemberUpdateAsync(
-        new MemberUpdateRequest { ID = Number(Id), PeerURLs = { PeerUrl } }, cancellationToken: cancellationToken).ResponseAsync;
+        new MemberUpdateRequest { ID = Number(Id), PeerURLs = { PeerUrls } }, cancellationToken: cancellationToken).ResponseAsync;
 
-    public override string ToString() => $"set the peer URL of member {Id} to {PeerUrl}";
+    public override string ToString() => $"set the peer URL of member {Id} to {string.Join(',', PeerUrls)}";
 }
 
 /// <summary>Removes a member. If the member's etcd is running, it exits on its own, and it can never rejoin with the same ID.</summary>

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal static class IdentityRule
 {
-    private const string PeerUrls = "initial-advertise-peer-urls";
-    private const string Cluster = "initial-cluster";
+    private const string PeerUrls = FurtherPeerUrls.AdvertiseFlag;
+    private const string Cluster = FurtherPeerUrls.ClusterFlag;
     private static readonly string[] DirectoryFlags = ["data-dir", "wal-dir"];
 
     /// <summary>Describes each identifying setting that the new manifest changes, with its old and new value.</summary>
@@ -28,7 +28,8 @@ internal static class IdentityRule
         bool isReturn = host.Data.Owner == EtcdDataOwner.ThisMember && entry?.ServingState != EtcdServingState.Serving;
 
         // A member may be renamed if it keeps its data and its peer URL, and no other member has the new name.
-        bool isRenamed = entry?.PeerUrls.Contains(then[PeerUrls]) == true && now[PeerUrls] == then[PeerUrls]
+        bool isListed = entry is not null && Set(then[PeerUrls]).Overlaps(entry.PeerUrls);
+        bool isRenamed = isListed && Set(now[PeerUrls]).Overlaps(Set(then[PeerUrls]))
             && !view!.Quorum.Members.Any(m => m != entry && m.Name == then["name"]);
 
         List<string> changed =
@@ -38,7 +39,7 @@ internal static class IdentityRule
             changed.Add("name");
         }
 
-        if (now[PeerUrls] != then[PeerUrls] && entry?.PeerUrls.Contains(then[PeerUrls]) != true)
+        if (now[PeerUrls] != then[PeerUrls] && !isListed)
         {
             changed.Add(PeerUrls);
         }
@@ -51,10 +52,22 @@ internal static class IdentityRule
         return isReturn ? [] : [.. changed.Select(name => $"{name} {Shown(now[name])} → {Shown(then[name])}")];
     }
 
-    // The member list keeps a renamed member's old name until it restarts, so compare with the new name.
+    // One URL of each member is enough, because a topology has no more.
     private static bool MatchesMemberList(ClusterView? view, EtcdQuorumMember? entry, EtcdCommandLine then)
-        => view is { Quorum.IsMemberListKnown: true } && Set(then[Cluster]).SetEquals(
-            view.Quorum.Members.SelectMany(m => m.PeerUrls.Select(url => $"{(m == entry ? then["name"] : m.Name)}={url}")));
+    {
+        if (view is not { Quorum.IsMemberListKnown: true })
+        {
+            return false;
+        }
+
+        HashSet<string> entries = Set(then[Cluster]);
+        return entries.IsSubsetOf(view.Quorum.Members.SelectMany(EntriesOf))
+            && view.Quorum.Members.All(member => entries.Overlaps(EntriesOf(member)));
+
+        // The member list keeps a renamed member's old name until it restarts, so compare with the new name.
+        IEnumerable<string> EntriesOf(EtcdQuorumMember member)
+            => member.PeerUrls.Select(url => $"{(member == entry ? then["name"] : member.Name)}={url}");
+    }
 
     private static string Shown(string? value) => value is null ? "(none)" : TerminalText.Line(value);
 

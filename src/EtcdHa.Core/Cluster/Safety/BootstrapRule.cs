@@ -1,4 +1,6 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.StaticPods;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Safety;
@@ -14,6 +16,11 @@ internal static class BootstrapRule
     /// </summary>
     public static EtcdHaException? QuorumRefusal(ClusterFacts facts, ChangeRequest request)
     {
+        if (!facts.IsBootstrapped)
+        {
+            return request.Operation is Install ? GuessedListRefusal(facts) : null;
+        }
+
         HostFacts[] empty = [.. facts.WithoutData];
         HostFacts[] startable = request.Operation switch
         {
@@ -27,7 +34,7 @@ internal static class BootstrapRule
 
         bool couldFormCluster =
             startable.Length >= facts.Majority || startable.Any(host => CanBootstrap(host, startable) && !StartsByItself(host));
-        if (!facts.IsBootstrapped || !couldFormCluster)
+        if (!couldFormCluster)
         {
             return null;
         }
@@ -43,7 +50,7 @@ internal static class BootstrapRule
         // The node of kubeadm init bootstraps without any other member. Refusing to start the others would only keep the quorum lost.
         bool StartsByItself(HostFacts host)
         {
-            bool listsOnlyItself = host.Etcd.Settings?["initial-cluster"]?.Contains(',', StringComparison.Ordinal) == false;
+            bool listsOnlyItself = host.Etcd.Settings is { } settings && InitialClusterFlag.MembersOf(settings).Count == 1;
             return facts.Topology.ManagedBy == EtcdManager.Kubeadm && listsOnlyItself && !request.IsTarget(host.Member);
         }
     }
@@ -66,6 +73,23 @@ internal static class BootstrapRule
             ?? new EtcdHostException(EtcdError.MemberDataMissing, lost.HostName, lost.Member.Name) { Subject = lost.Member };
     }
 
+    // The installation would replace the hosts' lists with the guess, and so start a smaller cluster than the operator has configured.
+    private static EtcdClusterException? GuessedListRefusal(ClusterFacts facts)
+    {
+        EtcdTopology topology = facts.Topology;
+        if (!topology.MemberListGuessed)
+        {
+            return null;
+        }
+
+        string[] others = [.. OldPeers.InConfigurations(facts).Select(peer => peer.Address).Where(IsUnlisted).Distinct()];
+        return others.Length == 0
+            ? null
+            : new(EtcdError.BootstrapMemberListGuessed, topology, TerminalText.List(others, MostHosts.MaxAddresses)) { Subject = topology };
+
+        bool IsUnlisted(string host) => !topology.HasMemberAt(host);
+    }
+
     // Data that is unreadable or not mounted is not lost, so the operator must not be advised to restore or repair.
     private static EtcdHostException? DiskFault(IEnumerable<HostFacts> hosts) => hosts
         .Select(h => h.Etcd.ReadFailure?.Refusal(h.HostName, h.Member) ?? h.Etcd.MissingMount?.Refusal(h.HostName, h.Member))
@@ -73,15 +97,17 @@ internal static class BootstrapRule
 
     // A bootstrap needs a majority of the manifest's --initial-cluster. That flag omits members that joined later, so this majority can be
     // smaller than the current quorum.
-    private static bool CanBootstrap(HostFacts host, HostFacts[] empty)
+    private static bool CanBootstrap(HostFacts host, HostFacts[] empty) => host.AllSettings.Any(settings => CanBootstrap(settings, empty));
+
+    private static bool CanBootstrap(EtcdCommandLine settings, HostFacts[] empty)
     {
         // kubeadm init leaves out the flag, and etcd's default is "new".
-        if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] == InitialClusterState.Existing)
+        if (settings[InitialClusterState.Flag] == InitialClusterState.Existing)
         {
             return false;
         }
 
-        string[] first = [.. (settings["initial-cluster"] ?? "").Split(',').Select(entry => entry.Split('=')[0]).Distinct()];
-        return empty.Count(h => first.Contains(h.Member.Name)) > first.Length / 2;
+        IReadOnlyList<EtcdClusterMember> first = InitialClusterFlag.MembersOf(settings);
+        return empty.Count(host => first.Any(entry => entry.Name == host.Member.Name)) > first.Count / 2;
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
@@ -192,6 +193,30 @@ internal sealed partial record ClusterFacts
         }
     }
 
+    /// <summary>
+    /// Whether the import has guessed the members, and no quorum lists them now. A cluster of one confirms nothing, because kubeadm's first
+    /// node starts one whenever it loses its data.
+    /// </summary>
+    public bool IsMemberListGuessed
+    {
+        get
+        {
+            if (!Topology.MemberListGuessed)
+            {
+                return false;
+            }
+
+            int count = Topology.Members.Count;
+            bool isListed = count > 1 && MemberList?.Count == count && Topology.Members.All(member => EntryAt(member) is not null);
+
+            // Only a cluster from the kubeadm guide is expected to be empty, because it is built before its control plane.
+            bool mayBeWiped = Topology.ManagedBy != EtcdManager.EtcdHa && RunsWithoutData;
+            return !isListed || mayBeWiped;
+        }
+    }
+
+    public bool RunsWithoutData => HasQuorum && Served.Count > 0 && Served.Values.All(data => data.Revision <= KnownRevision.Empty);
+
     public MemberListVerdict ListVerdict => Cached.ListVerdict ??= MemberListVerdict.Of(
         new($"{View.Endpoint ?? Topology.Members[0]}", MemberList?.Count ?? Topology.Members.Count)
         {
@@ -203,11 +228,25 @@ internal sealed partial record ClusterFacts
             // Unlike Break, this also covers a cluster that runs on the topology's hosts under an unexpected ID.
             HasBreak = History.BreakOf(RunningClusterId, UidKeys) is not null,
             Sides = Sides.Count,
-            WasGuessed = Topology.MemberListGuessed,
+            WasGuessed = IsMemberListGuessed,
             HearsOtherLeader = HearsOtherLeader,
             StoredOthers = DescribeUnlistedVoters(),
             BackupHasOthers = Topology.Members.Count == 1 && Snapshots.Any(ShowsOtherMembers),
         });
+
+    /// <summary>
+    /// Returns the peer URLs for a member that is added, or that gets another address: the one in a topology, and the further ones that
+    /// etcd lists for the member of that name.
+    /// </summary>
+    public IReadOnlyList<string> PeerUrlsOf(EtcdTopology desired, EtcdMember member)
+    {
+        EtcdMember before = Topology.Members.FirstOrDefault(other => other.Name == member.Name) ?? member;
+        string url = member.PeerUrl(desired);
+        string oldUrl = before.PeerUrl(Topology);
+        EtcdClusterMember? entry = MemberList?.FirstOrDefault(one => one.PeerUrls.Contains(url) || one.PeerUrls.Contains(oldUrl));
+        IEnumerable<string> further = entry?.PeerUrls.Where(other => other != oldUrl && MemberUrl.Parse(other) is not null) ?? [];
+        return [.. further.Select(other => EtcdUrls.WithHost(other, before.Address, member.Address)).Prepend(url).Distinct()];
+    }
 
     /// <summary>The break in the running cluster's history; null if there is none.</summary>
     public TimelineBreak? Break
@@ -275,7 +314,7 @@ internal sealed partial record ClusterFacts
         => IsOtherCluster && RunningClusterId is not null && ClusterId is not null && Timelines.IsBefore(RunningClusterId, ClusterId);
 
     /// <summary>Whether a restore must stop members that serve clients.</summary>
-    public bool NeedsRollback => IsSplit || MayHaveLostData || (Topology.MemberListGuessed && HasQuorum);
+    public bool NeedsRollback => IsSplit || MayHaveLostData || (IsMemberListGuessed && HasQuorum);
 
     public EtcdQuorum Quorum => View.Quorum;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
@@ -164,16 +165,29 @@ internal sealed partial record HostFacts(
     public ClusterIdentity Identity
         => ClusterIdentity.FromHost(ClusterId, Records, Ca, Certificates.GetValueOrDefault(KubeadmCertificates.PeerName));
 
-    /// <summary>The text of the host's kubeadmcfg.yaml; null if it has none.</summary>
+    /// <summary>The text of the host's kubeadmcfg.yaml; null if it has none, or if the topology lists it as unmanaged.</summary>
     public string? KubeadmConfig { get; init; }
 
+    /// <summary>The text of a kubeadmcfg.yaml that EtcdHa does not keep up to date; null if there is none.</summary>
+    public string? UnmanagedKubeadmConfig { get; init; }
+
+    /// <summary>The settings of the running etcd and of its next start, as far as they are known. They can differ.</summary>
+    public IEnumerable<EtcdCommandLine> AllSettings
+        => new[] { Etcd.Settings, Etcd.NextStart, UnitSettings }.OfType<EtcdCommandLine>().Distinct();
+
     /// <summary>
-    /// The members in the initial-cluster setting of kubeadmcfg.yaml, which EtcdHa keeps up to date. Without that file, they come from the
-    /// manifest, which lists only the members at etcd's first start on this host.
+    /// The members in every initial-cluster setting on the host. No source replaces another: EtcdHa updates only kubeadmcfg.yaml, and an
+    /// operator who adds a member by hand may update only the manifest.
     /// </summary>
-    public IEnumerable<(string Name, string PeerUrl)> KnownMembers
-        => InitialClusterEntry().Matches(KubeadmConfig ?? Etcd.Settings?["initial-cluster"] ?? "")
-            .Select(entry => (entry.Groups[1].Value, entry.Groups[2].Value));
+    public IEnumerable<EtcdClusterMember> KnownMembers
+    {
+        get
+        {
+            IEnumerable<string> entries = InitialClusterEntry().Matches(KubeadmConfig ?? UnmanagedKubeadmConfig ?? "").Select(m => m.Value);
+            return InitialClusterFlag.Parse(string.Join(',', entries)).Concat(AllSettings.SelectMany(InitialClusterFlag.MembersOf))
+                .DistinctBy(member => string.Join(',', member.PeerUrls));
+        }
+    }
 
     /// <summary>Whether etcd is running, has a manifest, or was stopped with Stop-EtcdMember.</summary>
     public bool IsInstalled => Etcd.MayRun || Etcd.Stopped is not null;
@@ -236,7 +250,7 @@ internal sealed partial record HostFacts(
         HostQuery<bool> isStopped = StoppedControlPlane.ForStackedRestore.IsStoppedQuery;
         HostKind kind = HostKind.Of(topology);
         HostQuery<ManifestFolder?> folder = If(FactParts.Causes, ManifestFolder.Query, kind.HasStaticPod);
-        HostQuery<IReadOnlyDictionary<string, EtcdCommandLine>?> units = If(FactParts.Causes, StoppedService.AllQuery, !kind.HasStaticPod);
+        HostQuery<IReadOnlyDictionary<string, EtcdCommandLine>?> units = If(FactParts.None, StoppedService.AllQuery, !kind.HasStaticPod);
         HostQuery<KubeadmNode?> node =
             If(FactParts.Faults, KubeadmNode.Query(topology.CertificatesDir), kind == HostKind.KubernetesNode);
         HostQuery<IReadOnlyList<OtherDatabase>?> databases = If(FactParts.Copies, OtherDatabase.Query(topology, member));
@@ -244,9 +258,9 @@ internal sealed partial record HostFacts(
         HostQuery<RecentLog?> recent = If(FactParts.RecentLog, RecentLog.Query(topology, member));
         HostQuery<MovedManifest?> moved = If(FactParts.Causes, MovedManifest.Query, kind.HasStaticPod);
         HostQuery<string?> dropIn = If(FactParts.Causes, KubernetesNode.OverridingDropInQuery, kind.HasStaticPod);
-        HostQuery<IReadOnlyList<KubeadmFile>?> configs = If(
-            FactParts.Causes, KubeadmFile.Query,
-            kind == HostKind.KubernetesNode || topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig));
+        bool isConfigManaged = !topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig);
+        HostQuery<IReadOnlyList<KubeadmFile>?> configs =
+            If(FactParts.Causes, KubeadmFile.Query, kind == HostKind.KubernetesNode || !isConfigManaged);
         return new("", Read)
         {
             Needs =
@@ -296,11 +310,11 @@ internal sealed partial record HostFacts(
                 Records = answer.Of(ClusterRecord.Query),
                 Backups = answer.Of(ScheduledBackup.Query),
                 ReadFailures = [.. ReadFailure.In(ClusterRecord.Folder, answer), .. ReadFailure.In(BackupScript.Folder, answer)],
-                KubeadmConfig = topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? null
-                    : answer.Of(texts).GetValueOrDefault(MemberItems.KubeadmConfigPath),
+                KubeadmConfig = isConfigManaged ? answer.Of(texts).GetValueOrDefault(MemberItems.KubeadmConfigPath) : null,
+                UnmanagedKubeadmConfig = isConfigManaged ? null : answer.Of(texts).GetValueOrDefault(MemberItems.KubeadmConfigPath),
             };
     }
 
-    [GeneratedRegex(@"([a-z0-9][a-z0-9.-]*)=(https://[A-Za-z0-9.:\[\]-]+)")]
+    [GeneratedRegex(@"[a-z0-9][a-z0-9.-]*=https://[A-Za-z0-9.:\[\]-]+")]
     private static partial Regex InitialClusterEntry();
 }

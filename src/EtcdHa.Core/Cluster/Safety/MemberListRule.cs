@@ -26,6 +26,13 @@ internal static class MemberListRule
             .. cluster.Members.Where(m => m != old && m != changed).Where(m => m.IsLearner || !expected.Any(e => Find(cluster, e) == m))
                 .Select(m => $"{m.Name} ({string.Join(", ", m.PeerUrls)}) is {(m.IsLearner ? "a learner" : "not in the topology")}"),
             .. expected.Where(m => Find(cluster, m) is null).Select(m => $"{m} is not a member at {m.PeerUrl(cluster.Topology)}"),
+
+            // A joining member must repeat every URL of the others, and only a valid one may go into its manifest.
+            .. from other in cluster.Members
+               where other != old && other != changed && other.PeerUrls.Count > 1
+               from url in other.PeerUrls
+               where MemberUrl.Parse(url) is null
+               select $"{other.Name} also has the invalid peer URL {url}, which 'etcdctl member update' must remove",
         ];
     }
 }

@@ -66,7 +66,7 @@ internal static class OldPeers
         bool hasList = facts.CurrentMemberList is not null || facts.Members.Any(host => host.StoredMembers?.Current.Count > 1);
         return from host in facts.OwnHosts
                from known in host.KnownMembers
-               from peer in Locate(EtcdClusterMember.At(known.Name, known.PeerUrl), $"the configuration of {host.Member}")
+               from peer in Locate(facts.Topology, known, $"the configuration of {host.Member}")
                let isOutdated = hasList || host.StoredMembers?.Current.Count > 0 || facts.RoleOf(host) == HostRole.Leftover
                select peer with { MayBeSilent = isOutdated };
     }
@@ -129,14 +129,14 @@ internal static class OldPeers
 
     private static IEnumerable<OldPeer> Of(ClusterFacts facts, IEnumerable<EtcdClusterMember> members, string source, bool mayBeSilent) =>
         from member in members
-        from peer in Locate(member, source)
+        from peer in Locate(facts.Topology, member, source)
         select peer with { Ids = [member.Id], MayBeSilent = mayBeSilent || HasLeft(facts, member.Id) };
 
     // A member with an invalid peer URL can be healthy, and on any host. It is looked for at its client URL, but that does not settle the
     // invalid one: a copied manifest has the name and the client URL of another member.
-    private static IEnumerable<OldPeer> Locate(EtcdClusterMember member, string source)
+    private static IEnumerable<OldPeer> Locate(EtcdTopology topology, EtcdClusterMember member, string source)
     {
-        if (member.ParsedPeerUrls.FirstOrDefault(url => !url.IsLocal) is { } peerUrl)
+        if (member.PeerUrlFor(topology) is { } peerUrl)
         {
             yield return new(peerUrl, source);
         }

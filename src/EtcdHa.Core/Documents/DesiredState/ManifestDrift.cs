@@ -11,11 +11,14 @@ internal static class ManifestDrift
     /// <summary>Returns all differences as a unified diff from the found to the desired manifest; empty if there are none.</summary>
     public static string Of(EtcdPod found, EtcdPod desired)
     {
-        string[] old = [.. found.FlagLines(BootstrapFlags.Includes)];
-        string[] now = [.. desired.FlagLines(BootstrapFlags.Includes)];
+        string[] old = [.. found.FlagLines(IsIgnored)];
+        string[] now = [.. desired.FlagLines(IsIgnored)];
         IEnumerable<string> flags = old.Except(now).Select(flag => $"- {flag}").Concat(now.Except(old).Select(flag => $"+ {flag}"));
         string lines = string.Concat(flags.Select(line => Redaction.Line(line.ReplaceLineEndings(" ")) + "\n"));
         return (lines + CompareOutlines(found, desired)).TrimEnd('\n');
+
+        bool IsIgnored(string flag)
+            => BootstrapFlags.Includes(flag) || (flag == FurtherPeerUrls.AdvertiseFlag && FurtherPeerUrls.Advertises(found, desired));
     }
 
     /// <summary>Returns the differences apart from etcd's flags and image, as a unified diff; empty if there are none.</summary>

@@ -19,16 +19,23 @@ internal static class BootstrapFlags
     public static string Keep(EtcdTopology topology, string desired, string? found)
     {
         desired = SecretVariables.KeepFrom(desired, found);
-        return found is not null && AreEquivalent(desired, found, flag => IsIgnored(topology, flag)) ? found : desired;
+        if (found is null)
+        {
+            return desired;
+        }
+
+        // Before the bootstrap, the topology's URLs decide the members' IDs.
+        string complete = topology.ClusterId is null ? desired : FurtherPeerUrls.KeepFrom(desired, found);
+        return AreEquivalent(complete, found, flag => IsIgnored(topology, flag)) ? found : complete;
     }
 
     /// <summary>Checks whether a flag may differ from the topology.</summary>
     public static bool IsIgnored(EtcdTopology topology, string flag)
         => topology.ClusterId is null ? flag == InitialClusterState.Flag : Includes(flag);
 
-    /// <summary>Checks whether two etcd manifests are equivalent apart from their <c>--initial-cluster*</c> flags.</summary>
+    /// <summary>Checks whether two manifests are equivalent apart from <c>--initial-cluster*</c> flags and further peer URLs.</summary>
     public static bool AreEquivalent(string desired, string found)
-        => AreEquivalent(SecretVariables.KeepFrom(desired, found), found, Includes);
+        => AreEquivalent(FurtherPeerUrls.KeepFrom(SecretVariables.KeepFrom(desired, found), found), found, Includes);
 
     private static bool AreEquivalent(string desired, string found, Func<string, bool> isIgnored)
     {

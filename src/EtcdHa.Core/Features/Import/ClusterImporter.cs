@@ -165,12 +165,12 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
         return [.. members];
     }
 
-    /// <summary>Replaces the listed peer URLs with the host's own, unless the host confirms that they lead to the member.</summary>
+    /// <summary>Chooses the topology's peer URL: a listed one that the host confirms, or else the host's own.</summary>
     protected async Task<FoundMember> WithUrlOfHostAsync(FoundMember member, CancellationToken cancellationToken)
     {
         if (member.Host is not { } host)
         {
-            return WithUrls([UrlOf(member.Entry) with { Scheme = "https" }]);
+            return WithUrl(UrlOf(member.Entry) with { Scheme = "https" });
         }
 
         // An interrupted move has updated the member list, but not yet the host.
@@ -180,7 +180,7 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
             .Any(change => change.Member == member.Entry.Name);
         if (host.Peers.Url is not { } own || isMoving)
         {
-            return WithUrls([UrlOf(member.Entry)]);
+            return WithUrl(UrlOf(member.Entry));
         }
 
         List<MemberUrl> confirmed = [];
@@ -192,10 +192,11 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
             }
         }
 
-        return WithUrls(confirmed.Count > 0 ? confirmed : [own]);
+        // A refresh stays with the topology's URL. Otherwise an address wins, because it must change when the member moves.
+        MemberUrl? best = confirmed.MaxBy(url => (url.Host == host.Via.DnsName, url.IsAddress, url.Host == host.Via.Address));
+        return WithUrl(best ?? own);
 
-        FoundMember WithUrls(List<MemberUrl> urls)
-            => member with { Entry = member.Entry with { PeerUrls = [.. urls.Select(url => $"{url}")], GuessedUrl = null } };
+        FoundMember WithUrl(MemberUrl url) => member with { Entry = member.Entry with { PeerUrls = [$"{url}"], GuessedUrl = null } };
 
         async Task<bool> ListensAtAsync(MemberUrl url)
         {
@@ -253,7 +254,7 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
         EtcdClusterMember[] entries = [.. listed.Select(Locate).OfType<EtcdClusterMember>()];
         foreach (EtcdClusterMember entry in listed.Where(entry => Locate(entry) is null))
         {
-            string name = TerminalText.Line(entry.Name.Length > 0 ? entry.Name : entry.Id);
+            string name = entry is { Name.Length: 0, Id.Length: > 0 } ? entry.Id : entry.NameOrHost;
             Warnings.Add($"The topology does not list the member {name}, because none of its URLs shows its host. "
                 + "If you know that host, import the cluster from there.");
         }
@@ -278,8 +279,10 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
             }
 
             string reason = Survey.FailureAt(UrlOf(entry).Host)?.Message ?? "Its host is not configured as that member.";
-            Warnings.Add(
-                $"Member {entry.Id} at {UrlOf(entry)} was added but never started, and the topology does not list it. {reason}");
+            string unnamed = entry.Id.Length > 0
+                ? $"Member {entry.Id} at {UrlOf(entry)} was added but never started"
+                : $"--initial-cluster has no name for the member at {UrlOf(entry)}";
+            Warnings.Add($"{unnamed}, and the topology does not list it. {reason}");
         }
 
         return [.. named];

@@ -100,7 +100,6 @@ internal static class ClusterRecognition
             return stale.ClusterId;
         }
 
-        IEnumerable<string> urls = (host.Settings["initial-cluster"] ?? "").Split(',').Select(entry => entry.Split('=', 2)[^1]);
-        return EtcdIds.Hex(EtcdIds.ClusterId(urls.Select(url => EtcdIds.MemberId([url], token))));
+        return EtcdIds.Hex(EtcdIds.ClusterId(host.InitialMembers.Select(member => EtcdIds.MemberId(member.PeerUrls, token))));
     }
 }

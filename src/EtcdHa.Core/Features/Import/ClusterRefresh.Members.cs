@@ -15,7 +15,15 @@ internal sealed partial class ClusterRefresh
         SurveyedCluster cluster, CancellationToken cancellationToken)
     {
         // The files on the known hosts may name new hosts. Those are inspected too, and their files count as well.
-        List<EtcdClusterMember> onKnownHosts = ConfiguredMembers(HostsOfCluster(cluster.Id));
+        SurveyedHost[] known = HostsOfCluster(cluster.Id);
+        List<EtcdClusterMember> onKnownHosts = ConfiguredMembers(known);
+        if (known.All(host => host.ClusterId is null))
+        {
+            // Without data, only the flags may still name the members that were added by hand.
+            EtcdClusterMember[] added = [.. known.SelectMany(host => host.InitialMembers).Where(IsOnOtherHost).DistinctBy(e => e.Host)];
+            onKnownHosts.AddRange(added.Take(MostHosts.MaxAddresses));
+        }
+
         await FindHostsAsync(onKnownHosts, entry => FindHostByIdentity(entry, onKnownHosts, cluster.Id), cancellationToken);
         SurveyedHost[] hosts = HostsOfCluster(cluster.Id);
         List<EtcdClusterMember> configured = ConfiguredMembers(hosts);
@@ -42,6 +50,9 @@ internal sealed partial class ClusterRefresh
         EtcdClusterMember[] entries = await CompleteEntriesAsync([.. listed.Select(WithNameFromTopology)], cancellationToken);
         return ([.. entries.OrderBy(PlaceOf)], IsFromEtcd: true);
 
+        bool IsOnOtherHost(EtcdClusterMember entry)
+            => entry.Name.Length > 0 && entry.Host is not null && onKnownHosts.All(other => other.Name != entry.Name);
+
         int PlaceOf(EtcdClusterMember entry)
         {
             int index = configured.FindIndex(other => other.Name == entry.Name);
@@ -56,7 +67,7 @@ internal sealed partial class ClusterRefresh
         // In a tie, a list that differs from the outdated topology's wins.
         string stale = Given.InitialCluster();
         IEnumerable<string?> changedFirst = hosts.Select(host => host.ConfiguredCluster).OrderBy(text => text == stale);
-        List<EtcdClusterMember> entries = [.. EtcdClusterMember.ListOf(MostCommon(changedFirst) ?? stale)];
+        List<EtcdClusterMember> entries = [.. InitialClusterFlag.Parse(MostCommon(changedFirst) ?? stale).Where(e => e.Name.Length > 0)];
         foreach (SurveyedHost host in hosts)
         {
             if (host.Name is not { } name || host.PeerUrl is not { } peerUrl)
@@ -68,7 +79,7 @@ internal sealed partial class ClusterRefresh
             entries.RemoveAll(IsOfHost);
             entries.Insert(index < 0 ? entries.Count : index, EtcdClusterMember.At(name, peerUrl));
 
-            bool IsOfHost(EtcdClusterMember entry) => entry.Name == name || entry.PeerUrls[0] == peerUrl;
+            bool IsOfHost(EtcdClusterMember entry) => entry.Name == name || entry.PeerUrls.Contains(peerUrl);
         }
 
         return [.. entries.Select(Locate).OfType<EtcdClusterMember>()];

@@ -276,15 +276,15 @@ internal static class HostSettings
         IReadOnlyList<T> AllItems(EtcdMember member) => itemsOf(topology.For(member));
     }
 
-    // Removes UnknownSettings from each member whose manifest now matches the topology's directories. A refresh never adds that field,
-    // because it ignores a manifest that it cannot read.
+    // Removes UnknownSettings from each member whose settings the topology now has, so a declined change keeps it. A refresh never adds
+    // that field, because it ignores a manifest that it cannot read.
     private static EtcdTopology WithKnownSettings(EtcdTopology topology, Dictionary<string, EtcdTopology> views)
     {
         return topology with { Members = [.. topology.Members.Select(m => IsKnown(m) ? m with { UnknownSettings = null } : m)] };
 
-        bool IsKnown(EtcdMember member) => views.TryGetValue(member.Name, out EtcdTopology? view)
-            && view.DataDir == topology.DataDir
-            && view.CertificatesDir == topology.CertificatesDir;
+        bool IsKnown(EtcdMember member) => member.UnknownSettings is not null
+            && views.TryGetValue(member.Name, out EtcdTopology? view)
+            && BootstrapFlags.AreEquivalent(EtcdManifest.Write(topology, member), EtcdManifest.Write(view, view.Members[0]));
     }
 
     private static EtcdTopology WithKeyAlgorithm(

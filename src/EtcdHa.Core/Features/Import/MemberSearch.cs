@@ -159,10 +159,7 @@ internal sealed class MemberSearch(
 
     // kubeadm's file is often outdated, so a host that it lists counts only if it answers with a certificate from this CA.
     private IEnumerable<EtcdClusterMember> MembersInKubeadmFile()
-    {
-        string initialCluster = start.KubeadmFile?["initial-cluster"] ?? "";
-        return OnOtherHosts(EtcdClusterMember.ListOf(initialCluster)).Take(MostHosts.MaxAddresses);
-    }
+        => OnOtherHosts(InitialClusterFlag.Parse(start.KubeadmFile?["initial-cluster"])).Take(MostHosts.MaxAddresses);
 
     private string[] FindUnlistedHosts(FoundList own, PeerHints hints)
     {
@@ -174,7 +171,7 @@ internal sealed class MemberSearch(
     private async Task<IEnumerable<FoundList>> ReadListsOfOtherHostsAsync(
         EtcdClusterMember[] configured, CancellationToken cancellationToken)
     {
-        await survey.InspectAsync(configured.Select(guessHost), cancellationToken);
+        await survey.InspectAsync(configured.Select(entry => guessHost(entry with { Name = entry.NameOrHost })), cancellationToken);
         IEnumerable<SurveyedHost> withSameCa = survey.Hosts.Where(host => host != start && host.Trusts(start.Ca));
         FoundList?[] lists = await Task.WhenAll(withSameCa.Select(ReadUnlessLostAsync));
         return lists.OfType<FoundList>();
@@ -276,14 +273,14 @@ internal sealed class MemberSearch(
         // Of two entries with the same name, the one with a host wins.
         IEnumerable<EtcdClusterMember> entries = own.Entries.Concat(separate).Concat(configured)
             .OrderBy(entry => entry.Host is null)
-            .DistinctBy(entry => entry.Host ?? entry.Name)
-            .DistinctBy(entry => entry.Name);
+            .DistinctBy(entry => entry.Host ?? entry.NameOrHost)
+            .DistinctBy(entry => entry.NameOrHost);
         return own with { Entries = [.. entries] };
     }
 
     private string DescribeList(FoundList list)
     {
-        string names = string.Join(", ", list.Entries.Select(entry => $"{entry.Name} ({entry.Host ?? "no address"})"));
+        string names = string.Join(", ", list.Entries.Select(entry => $"{entry.NameOrHost} ({entry.Host ?? "no address"})"));
         string nextSteps = $"Run Get-EtcdCluster for the next steps. {_failure?.Message}".TrimEnd();
         if (list.Doubt is null)
         {

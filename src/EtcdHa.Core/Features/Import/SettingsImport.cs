@@ -84,6 +84,7 @@ internal sealed class SettingsImport(IReadOnlyList<FoundMember> members, Observe
     private ValidatedTopology ReadAssumed()
         => TryRead(_inspected, Scope.Everything)
             ?? TryRead(_inspected, Scope.MemberFlags)
+            ?? TryRead(_inspected, Scope.Image)
             ?? TryRead(_inspected, Scope.NameAndUrls)
             ?? throw _lastFailure!;
 
@@ -168,10 +169,9 @@ internal sealed class SettingsImport(IReadOnlyList<FoundMember> members, Observe
         }
 
         string source = host.Manifest.Length > 0 ? MemberItems.ManifestPath : "etcd";
-        IReadOnlyList<string> peerUrls = scope == Scope.NameAndUrls ? [entry.PeerUrls[0]] : entry.PeerUrls;
-        return new($"{host.HostName}:{source}", entry.Name, peerUrls, entry.ClientUrls, ManifestToRead(host, scope))
+        return new($"{host.HostName}:{source}", entry.Name, entry.PeerUrls, entry.ClientUrls, ManifestToRead(host, scope))
         {
-            Settings = scope == Scope.NameAndUrls ? null : host.Settings,
+            Settings = scope >= Scope.Image ? null : host.Settings,
             IsEquivalent = scope != Scope.Everything,
             Address = member.OwnsAddress ? member.Address : null,
             ServerCertSans = OwnSans(member, KubeadmCertificates.ServerName),
@@ -199,7 +199,7 @@ internal sealed class SettingsImport(IReadOnlyList<FoundMember> members, Observe
 
         // During the migration of a service, the new members already have the image that the topology must keep.
         string? image = Hosts.Select(other => AssumedSettings.ImageIn(other.Manifest)).FirstOrDefault(found => found is not null);
-        return host.EquivalentManifest(ServiceSettings.MemberFlags, image ?? GuessImage(), directory);
+        return host.EquivalentManifest(scope == Scope.Image ? [] : ServiceSettings.MemberFlags, image ?? GuessImage(), directory);
     }
 
     private string GuessImage()
@@ -234,6 +234,9 @@ internal sealed class SettingsImport(IReadOnlyList<FoundMember> members, Observe
 
         /// <summary>The flags in <see cref="ServiceSettings.MemberFlags"/>, and the image.</summary>
         MemberFlags,
+
+        /// <summary>Like <see cref="NameAndUrls"/>, but with the image.</summary>
+        Image,
 
         /// <summary>No flag but the data directory. The name and the URLs come from the member list.</summary>
         NameAndUrls,

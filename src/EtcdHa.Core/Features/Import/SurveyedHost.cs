@@ -124,7 +124,7 @@ internal sealed partial record SurveyedHost(EtcdMember Via, string HostName, str
     /// <summary>
     /// The members in --initial-cluster. etcd reads the flag only at its first start, so it does not prove a member list.
     /// </summary>
-    public IReadOnlyList<EtcdClusterMember> InitialMembers => EtcdClusterMember.ListOf(Settings["initial-cluster"] ?? "");
+    public IReadOnlyList<EtcdClusterMember> InitialMembers => InitialClusterFlag.MembersOf(Settings);
 
     /// <summary>The query for the last errors in etcd's log.</summary>
     public HostQuery<string> LogQuery => EtcdLog.Query(TopologyForQueries, Via);

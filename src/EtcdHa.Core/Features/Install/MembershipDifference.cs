@@ -41,7 +41,7 @@ internal sealed record MembershipDifference(EtcdMember Member, string Target, st
         }
         else
         {
-            if (!found.PeerUrls.SequenceEqual([url]))
+            if (!found.PeerUrls.Contains(url))
             {
                 yield return new(member, member.Name, url, string.Join(',', found.PeerUrls));
             }

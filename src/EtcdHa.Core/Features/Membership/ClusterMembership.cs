@@ -33,6 +33,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// <summary>Empty until the member is removed.</summary>
     public string RemovedId { get; private set; } = "";
 
+    /// <summary>The member's URLs in etcd's member list after the change.</summary>
+    public IReadOnlyList<string> PeerUrls => context.Guard?.Facts.PeerUrlsOf(Topology, Member) ?? [Member.PeerUrl(Topology)];
+
     private Disruption Removal => new(EtcdQuorumAction.Remove, Member);
 
     /// <summary>Locks the hosts of all current members. If a member is being added, also locks the new member's host.</summary>
@@ -154,14 +157,20 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
     public Task AddLearnerAsync(CancellationToken cancellationToken)
-        => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumAction.Add, []), cancellationToken);
+        => _quorumGuard.ChangeMembersAsync(new LearnerAdded(PeerUrls), new(EtcdQuorumAction.Add, []), cancellationToken);
 
     /// <summary>Returns the phases that install the member on its host, and wait until it is healthy.</summary>
     /// <param name="catchUp">How long a joining member may take to receive the cluster's data.</param>
     public Phase[] Install(TimeSpan? catchUp, InstallWork idle = InstallWork.None)
     {
-        var installer = new Installer(context, () => _request) { Check = new() { CatchUpTimeout = catchUp }, Idle = idle };
+        var installer = new Installer(context, () => _request with { ListedPeerUrls = ListedPeerUrls() })
+        {
+            Check = new() { CatchUpTimeout = catchUp },
+            Idle = idle,
+        };
         return Phase.Provisional(() => installer.Phases);
+
+        IReadOnlyList<string>[] ListedPeerUrls() => [PeerUrls, .. context.Guard?.Facts.MemberList?.Select(entry => entry.PeerUrls) ?? []];
     }
 
     /// <summary>Waits up to <paramref name="catchUp"/> until the learner has caught up, and promotes it.</summary>

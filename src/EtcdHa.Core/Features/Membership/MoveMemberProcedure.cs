@@ -29,7 +29,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, ChangeMemberRe
         string oldUrl = member.ClientUrl(Context.Topology);
         string newUrl = moved.Member.ClientUrl(moved.Topology);
         string servers = oldUrl == newUrl ? "" : $"; API servers that list {oldUrl} in --etcd-servers must use {newUrl} instead";
-        var peerUrl = new MemberMoved(state.Id, moved.Member.PeerUrl(moved.Topology));
+        var peerUrl = new MemberMoved(state.Id, moved.PeerUrls);
 
         // etcd listens on the old address until it restarts, so the quorum guard must query it there.
         QuorumGuard quorumGuard = Context.With(state.Before).NewQuorumGuard();

@@ -159,8 +159,7 @@ public sealed class OtherToolFindingTests
     [InlineData(false)]
     public void A_guessed_list_of_services_needs_a_new_import_if_a_refresh_would_find_no_data(bool isDataFound)
     {
-        ClusterFacts facts = ModelFacts.Of(
-            new([Up, Up, Up]), host => isDataFound ? host : host with { Etcd = host.Etcd with { DataIds = null } });
+        ClusterFacts facts = ModelFacts.Of(new([Up]), host => isDataFound ? host : host with { Etcd = host.Etcd with { DataIds = null } });
 
         IReadOnlyList<EtcdAction> steps =
             Steps(facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd, MemberListGuessed = true } });

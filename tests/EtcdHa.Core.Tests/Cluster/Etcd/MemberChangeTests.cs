@@ -143,7 +143,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
 
     private void Make(MemberChange change) => _members = change switch
     {
-        LearnerAdded added => [.. _members, new("9", "", [added.PeerUrl], [], IsLearner: true)],
+        LearnerAdded added => [.. _members, new("9", "", added.PeerUrls, [], IsLearner: true)],
         LearnerPromoted promoted => [.. _members.Select(m => m.Id == promoted.Id ? m with { IsLearner = false } : m)],
         MemberRemoved removed => [.. _members.Where(m => m.Id != removed.Id)],
         _ => throw new NotSupportedException(),

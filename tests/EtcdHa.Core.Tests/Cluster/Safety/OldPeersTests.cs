@@ -73,6 +73,38 @@ public sealed class OldPeersTests
         Assert.Equal((Peer, hasList), PeerOf(facts));
     }
 
+    [Theory]
+    [InlineData(true, $"infra1=https://{Peer}:2380")]
+    [InlineData(false, $"infra1=https://{Peer}:2380")]
+    [InlineData(true, $"https://{Peer}:2380")]
+    [InlineData(true, $"infra1={Peer}:2380")]
+    [InlineData(true, $"infra0=https://{Peer}:2380")]
+    public void A_peer_in_the_manifest_is_hidden_neither_by_the_kubeadm_configuration_nor_by_the_running_etcd(bool hasConfig, string entry)
+    {
+        const string Own = "infra0=https://10.0.0.6:2380";
+        ClusterFacts facts = ModelFacts.Of(new([hasConfig ? Down : new(Role.Voter, Data.Own, Pod.Running)]), host => host with
+        {
+            KubeadmConfig = hasConfig ? $"initial-cluster: {Own}" : null,
+            Etcd = host.Etcd with { Manifest = host.Etcd.Manifest!.Replace(Own, $"{Own},{entry}", StringComparison.Ordinal) },
+            StoredMembers = null,
+        });
+
+        Assert.Equal(Peer, PeerOf(facts).Host);
+    }
+
+    [Fact]
+    public void The_second_URL_of_a_member_is_no_other_peer()
+    {
+        const string Own = "https://10.0.0.6:2380", Second = "https://infra0.example:2380";
+        ClusterFacts facts = ModelFacts.Of(new([Down]), host => host with
+        {
+            KubeadmConfig = $"initial-cluster: infra0={Second},infra0={Own}",
+            StoredMembers = new([new("7", "infra0") { PeerUrls = [Second, Own] }], []),
+        });
+
+        Assert.Empty(PeersOf(facts));
+    }
+
     [Fact]
     public void A_peer_with_an_invalid_URL_in_a_configuration_must_be_declared_lost()
     {

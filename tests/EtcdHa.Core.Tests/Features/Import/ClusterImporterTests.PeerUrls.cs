@@ -80,6 +80,58 @@ public sealed partial class ClusterImporterTests
     }
 
     [Fact]
+    public async Task Members_with_two_peer_URLs_are_imported_with_their_settings_and_need_no_change()
+    {
+        await using TestCluster cluster = await WithDataAsync(2);
+        EtcdClusterMember[] list =
+            [.. ListedWithIds(cluster).Select(one => one with { PeerUrls = [$"https://{one.Name}.example:2380", .. one.PeerUrls] })];
+        string all = string.Join(',', list.SelectMany(entry => entry.PeerUrls, (entry, url) => $"{entry.Name}={url}"));
+        foreach (EtcdClusterMember entry in list)
+        {
+            string manifest = Regex.Replace(cluster[entry.Name].Read(MemberItems.ManifestPath), "(?<=--initial-cluster=).*", all);
+            manifest = Regex.Replace(manifest, "(?<=--initial-advertise-peer-urls=).*", string.Join(',', entry.PeerUrls));
+            cluster[entry.Name].Write(MemberItems.ManifestPath, manifest, "600");
+            cluster.StartEtcd(entry.Name, Flags(cluster, entry.Name));
+        }
+
+        EtcdTopology imported = (await ImportAsync(cluster, list: new(list)))!.Topology;
+        EtcdTopology refreshed = (await RefreshAsync(cluster, new(list)))!.Topology;
+
+        Assert.All(imported.Members, member => Assert.Equal((null, 0), (member.UnknownSettings, member.ExtraArgs.Count)));
+        Assert.Equal((cluster.Topology.InitialCluster(), 0), (imported.InitialCluster(), imported.ExtraArgs.Count));
+        Assert.Equal(cluster.Topology.Members, refreshed.Members);
+        Assert.DoesNotContain((await cluster.PlanAsync()).Steps, step => step.RestartsEtcd);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Assumed_settings_stay_marked_until_a_refresh_has_replaced_them(bool isConfirmed)
+    {
+        await using TestCluster cluster = await WithDataAsync(1);
+        EtcdNameValue listener = new(EtcdUrls.ListenClientFlag, "https://127.0.0.1:2379,https://10.0.0.6:2379");
+        EtcdMember assumed = cluster.Member with { UnknownSettings = "its manifest was invalid", ExtraArgs = [listener] };
+        cluster.Topology = cluster.Topology with { Members = [assumed] };
+
+        EtcdMember found = (await RefreshAsync(cluster, new(ListedWithIds(cluster)), isConfirmed))!.Topology.Members[0];
+
+        Assert.Equal((isConfirmed, isConfirmed), (found.UnknownSettings is null, found.ExtraArgs.Count == 0));
+    }
+
+    [Fact]
+    public async Task A_member_whose_flags_cannot_be_imported_keeps_the_image_of_its_manifest()
+    {
+        await using TestCluster cluster = await BuiltAsync(1, topology => topology with { ImageRepository = "mirror.example/k8s" });
+        string manifest = cluster.Host.Read(MemberItems.ManifestPath);
+        cluster.Host.Write(MemberItems.ManifestPath, Regex.Replace(manifest, "(?<=--advertise-client-urls=).*", "https://a_b:2379"));
+        cluster.StartEtcd("infra0", Flags(cluster, "infra0"));
+
+        EtcdTopology found = (await ImportAsync(cluster))!.Topology;
+
+        Assert.Equal((true, "mirror.example/k8s"), (found.Members[0].UnknownSettings is not null, found.ImageRepository));
+    }
+
+    [Fact]
     public async Task The_name_in_a_client_URL_does_not_become_the_peer_URL()
     {
         await using TestCluster cluster = await WithDataAsync(2);
@@ -236,11 +288,11 @@ public sealed partial class ClusterImporterTests
         => [.. Listed(cluster).Reverse().Zip(
             cluster.Topology.Members, (entry, member) => entry with { Id = EtcdIds.Hex(EtcdIds.MemberId(cluster.Topology, member)) })];
 
-    private static async Task<ImportedCluster?> RefreshAsync(TestCluster cluster, MemberList list)
+    private static async Task<ImportedCluster?> RefreshAsync(TestCluster cluster, MemberList list, bool isConfirmed = true)
     {
         ClusterContext context = ContextOf(cluster, cluster.Topology);
         await using ClusterHosts hosts = context.Hosts;
-        var refresh = new ClusterRefresh(context, list) { Confirm = _ => Task.FromResult(true) };
+        var refresh = new ClusterRefresh(context, list) { Confirm = _ => Task.FromResult(isConfirmed) };
         return await refresh.ObserveAsync(TestContext.Current.CancellationToken);
     }
 }

@@ -27,6 +27,67 @@ public sealed class GuideMistakeTests(OwnClusters clusters)
         Assert.Equal("3", _hosts[2].Ctl("ctl member list | wc -l"));
     }
 
+    // Ibkarksh/kubeadm-ansible has such a template.
+    [LabFact]
+    public void A_list_in_which_only_the_first_member_has_a_name_is_reported_and_becomes_a_cluster_of_three()
+    {
+        string root = Build();
+        MemberData.WhileStopped(
+            _hosts, "rm -r /var/lib/etcd/member; sed -i -E 's/,infra[12]=/,/g' /var/tmp/etcd.yaml ~ubuntu/kubeadmcfg.yaml");
+        using OperatorFolder folder = new KubernetesOperator(root, null) { From = _hosts[1] }.Import();
+        EtcdClusterStatus status = KubernetesOperator.ReadStatus(folder);
+
+        Assert.Equal(3, status.Topology.Members.Count);
+        Assert.Contains(status.Findings, finding => finding.Id == ManifestInvalid);
+        folder.Succeed(status.NextSteps.First(step => step.Cmdlet == "Install-EtcdCluster").Command);
+        Assert.Equal("3", _hosts[2].Ctl("ctl member list | wc -l"));
+        KubernetesOperator.RequireOk(folder);
+    }
+
+    // kubernetes/website#45033.
+    [LabFact]
+    public void Kubelets_that_are_started_one_after_another_form_a_cluster_that_needs_no_confirmation()
+    {
+        string root = Build();
+        Parallel.ForEach(_hosts, host => host.Root($"""
+            mv {MemberData.Manifest} /var/tmp; while pgrep -x etcd; do sleep 0.1; done
+            systemctl stop kubelet; rm -r /var/lib/etcd/member; mv /var/tmp/etcd.yaml {MemberData.Manifest}
+            """));
+        using OperatorFolder folder = new KubernetesOperator(root, null).Import();
+
+        folder.Succeed(string.Join("; ", _hosts.Select(host => $"T | Install-EtcdKubeletService -Member {host.Name}")));
+
+        Parallel.ForEach(_hosts, AwaitHealth);
+        KubernetesOperator.RequireOk(folder);
+    }
+
+    // ReSearchITEng/kubeadm-playbook gives each member its address and its name.
+    [LabFact]
+    public void Members_with_two_peer_URLs_keep_both_through_a_changed_flag_and_a_repair()
+    {
+        string root = Build();
+        string names = string.Join("\\n", _hosts.Select(host => $"{host.Address} {host.Name}"));
+        Parallel.ForEach(_hosts, host => host.Root($"cp /etc/hosts /run/hosts.saved; printf '{names}\\n' > /etc/hosts"));
+        using var hosts = new InjectedFault(() => Parallel.ForEach(_hosts, host => host.Root("cat /run/hosts.saved > /etc/hosts")));
+        MemberData.WhileStopped(_hosts, """
+            rm -r /var/lib/etcd/member
+            sed -i -E -e '/--initial-cluster=/s|(infra.)=|\1=https://\1:2380,&|g' \
+                -e "s|--initial-advertise-peer-urls=.*|&,https://$(hostname):2380|" /var/tmp/etcd.yaml
+            """);
+        Parallel.ForEach(_hosts, AwaitHealth);
+        using OperatorFolder folder = OperatorFolder.Import(root + "/operator", "-IncludeCaKey");
+
+        Assert.Empty(folder.Succeed("T | Compare-EtcdCluster").As<EtcdDifference>().Select(difference => difference.Difference));
+        folder.Succeed("T | Install-EtcdCluster -DisableBootstrap");
+        File.AppendAllText(folder.TopologyFile, "extraArgs: { max-wals: '7' }\n");
+        folder.Succeed("T | Install-EtcdCluster -Member infra2");
+        MemberData.WhileStopped([_hosts[2]], "rm -r /var/lib/etcd/member; echo '# kept' >> /var/tmp/etcd.yaml");
+        folder.Succeed("T | Repair-EtcdMember -Member infra2 -CatchUpTimeout 60");
+
+        Assert.Equal("3", _hosts[2].Ctl("ctl member list | grep -c 'started, infra.*:2380,https://infra.:2380, .*false'"));
+        Assert.Equal("2", _hosts[2].Root($"grep -c -e '# kept' -e 'peer-urls=.*,https://infra2:2380' {MemberData.Manifest}"));
+    }
+
     // kubernetes/website#12661.
     [LabFact]
     public void The_first_hosts_certificates_are_replaced_on_the_other_hosts_without_its_names()
