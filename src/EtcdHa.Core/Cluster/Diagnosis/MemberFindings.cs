@@ -324,16 +324,11 @@ internal static class MemberFindings
     // No cmdlet does this, because each refuses to touch the data of a current member.
     private static Proposal MoveCopyAside(ClusterFacts facts, HostFacts host, EtcdMember original)
     {
-        string data = UnixPath.Join(facts.Topology.DataDir, "member");
-        List<string> folders = [data];
-        if (host.Member.ExtraValue(facts.Topology, "wal-dir") is { } walDirectory)
-        {
-            folders.Insert(0, walDirectory);
-        }
+        var paths = DataPaths.Of(facts.Topology, host.Member);
 
         // A running etcd locks its database, so flock keeps the commands from renaming data that is in use.
-        string database = PosixShell.Word(data + "/snap/db");
-        IEnumerable<string> renames = folders.Select(PosixShell.Word)
+        string database = PosixShell.Word(paths.Member + "/snap/db");
+        IEnumerable<string> renames = paths.Folders.Select(PosixShell.Word)
             .Select(path => $"flock -n {database} mv -T {path} {path}.$(date -u +%Y%m%dT%H%M%SZ)");
         string outage = facts.Runs(original) ? "" : $" The cluster may then have no quorum until {original} runs again.";
         Proposal stop = facts.Commands.StopByHand(

@@ -1,7 +1,9 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.DataDirectory;
 using static EtcdHa.Core.Cluster.Managers.ShellSteps;
 using static EtcdHa.Core.Transport.Shell.PosixShell;
@@ -13,6 +15,9 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
 {
     // Other users could replace or read a file in a shared folder such as /var/tmp.
     private const string Snapshot = "/root/etcd-snapshot.db";
+
+    private const string UnknownDirectory = "<data directory>";
+    private const string UnknownLog = "<WAL directory>";
 
     private EtcdTopology Topology => facts.Topology;
 
@@ -41,7 +46,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         ChangeMemberRequest change => Message.Join(
             Step(
                 Effect.ChangesCluster, $"On {change.Member}, update the member list:",
-                UpdateMember(Topology, change.Member, IdOf(change.Member), change.Changed.PeerUrl(Topology))),
+                UpdateMember(Topology, change.Member, IdOf(change.Member), PeerUrlsOf(change.Changed))),
             ChangeSettings([change.Member], "Then change the name or the URLs, and issue certificates for a new address.")),
         { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles }
             => Message.Join(request.Targets.Select(Renew)),
@@ -54,28 +59,54 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             => $"Set --etcd-servers={string.Join(',', Topology.ClientUrls())} on each API server, with the tool that installed it.",
         { Operation: ClusterOperation.Operate } => Message.Join(request.Targets.Select(member => Step(
             Effect.RestartsEtcd, $"On {member}, when the other members are healthy:", Systemctl("stop", member),
-            $"etcdutl defrag --data-dir {DirectoryOf(member)}", ChangeOwner(member), Systemctl("start", member)))),
+            $"etcdutl defrag --data-dir {PathWord(PathsOf(member).Directory)}", ChangeOwner(PathsOf(member)),
+            Systemctl("start", member)))),
         _ when request.Targets.All(member => facts.HostOf(member)?.Etcd.IsRunning == false) => OnEach(request.Targets, "start"),
         _ => ChangeSettings(
             request.Targets, "etcd's flags are in its unit, or in the environment or configuration file that the unit names."),
     };
 
-    // A topology has one data directory, but each service can have its own.
-    private string DirectoryOf(EtcdMember member)
+    // A topology has one data directory, and may lack a setting. Each service has its own paths.
+    private DataPaths PathsOf(EtcdMember member)
     {
-        const string Unknown = "<data directory>";
         HostFacts? host = facts.HostOf(member);
-        if (host?.Etcd.Own.FirstOrDefault(etcd => etcd.UsesOtherData) is { } running)
+        string directory = FindDirectory(host) ?? UnknownDirectory;
+        EtcdCommandLine? settings = host?.Etcd.Own is [var running, ..] ? running.Settings : host?.UnitSettings;
+
+        // A unit does not show the settings that a script adds.
+        string? log = settings?[WalVolume.Flag] ?? (host?.Etcd.IsRunning == true ? null : member.ExtraValue(Topology, WalVolume.Flag));
+        if (string.IsNullOrEmpty(log))
         {
-            return (running.OtherDataDirectory ?? running.Settings["data-dir"]) is ['/', ..] path ? Word(path) : Unknown;
+            return new(directory, log: null);
         }
 
-        return host is { Data.Exists: false, ClusterId: null } ? Unknown : Word(Topology.DataDir);
+        // The settings can have relative paths, or those of a container.
+        if (settings?["data-dir"]?.TrimEnd('/') is { Length: > 0 } given && log.StartsWith(given + "/", StringComparison.Ordinal))
+        {
+            return new(directory, directory + log[given.Length..]);
+        }
+
+        return new(directory, log.StartsWith('/') ? log : UnknownLog);
     }
 
-    private string DataOf(EtcdMember member) => DirectoryOf(member) + "/member";
+    private string? FindDirectory(HostFacts? host)
+    {
+        if (host?.Etcd.Own.FirstOrDefault(etcd => etcd.UsesOtherData) is { } running)
+        {
+            return (running.OtherDataDirectory ?? running.Settings["data-dir"]) is ['/', ..] path ? path : null;
+        }
 
-    private string ChangeOwner(EtcdMember member) => $"chown -R --reference={DirectoryOf(member)} {DataOf(member)}";
+        return host is { Data.Exists: false, ClusterId: null } ? null : Topology.DataDir;
+    }
+
+    // A placeholder stays unquoted, so that the shell refuses a command in which it was not replaced.
+    private static string PathWord(string path) => path.StartsWith('<') ? path : Word(path);
+
+    private static string ChangeOwner(DataPaths paths)
+        => $"chown -R --reference={PathWord(paths.Directory)} {string.Join(' ', paths.Folders.Reverse().Select(PathWord))}";
+
+    private static IEnumerable<string> RenameData(DataPaths paths)
+        => paths.Folders.Select(PathWord).Select(folder => $"[ ! -e {folder} ] || mv -T {folder} {folder}.$(date +%s)");
 
     /// <summary>A unit on another host is a guess, and one host must not choose what the operator starts or stops there.</summary>
     /// <param name="member">Null for a host that the topology lacks.</param>
@@ -91,9 +122,9 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
 
     private string IdOf(EtcdMember member) => facts.EntryAt(member)?.Id ?? facts.HostOf(member)?.MemberId ?? "<member ID>";
 
-    private string[] MoveDataAside(EtcdMember member) => [Systemctl("stop", member), Shell(RenameData(member))];
+    private string[] MoveDataAside(EtcdMember member) => [Systemctl("stop", member), .. RenameData(PathsOf(member)).Select(Shell)];
 
-    private string RenameData(EtcdMember member) => $"[ ! -e {DataOf(member)} ] || mv -T {DataOf(member)} {DataOf(member)}.$(date +%s)";
+    private string PeerUrlsOf(EtcdMember member) => string.Join(',', facts.PeerUrlsOf(Topology, member));
 
     private Message OnEach(IEnumerable<EtcdMember> members, string verb) => Message.Join(
         from member in members
@@ -139,7 +170,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
                 Effect.ChangesCluster, $"On {others[0]}:",
                 [
                     .. replaced.Select(member => $"{etcdctl} member remove {IdOf(member)}"),
-                    $"{etcdctl} member add {Word(joining.Name)} --peer-urls {Word(joining.PeerUrl(Topology))}",
+                    $"{etcdctl} member add {Word(joining.Name)} --peer-urls {Word(PeerUrlsOf(joining))}",
                 ]),
             Step(
                 Effect.RestartsEtcd,
@@ -151,7 +182,12 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     // The new token keeps a member that misses the restore from joining the restored cluster.
     private Message Restore(RestoreRequest request)
     {
-        EtcdTopology restored = Topology with { Members = request.RestoredMembers(Topology) };
+        EtcdTopology restored = Topology with
+        {
+            Members = request.RestoredMembers(Topology),
+            InitialClusterToken = $"restored-{facts.ClusterId}",
+            ClusterId = null,
+        };
         EtcdMember[] members = [.. restored.Members.Where(request.IsTarget)];
         string source = request.Survivor is { } survivor
             ? $"member/snap/db from the data directory of {survivor}"
@@ -159,7 +195,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         long bump = RestoreRevisions.After(0, facts.Now).First;
         string tool = IsEtcdBefore(Topology, new(3, 5)) ? ShellSteps.Etcdctl(Topology) : "etcdutl";
         bool canBump = RestoreRule.CanBumpRevision(EtcdImage.For(Topology));
-        string options = $"--initial-cluster {Word(restored.InitialCluster())} --initial-cluster-token restored-{facts.ClusterId}"
+        string options = $"--initial-cluster {Word(restored.InitialCluster())} --initial-cluster-token {restored.InitialClusterToken}"
             + (canBump ? $" --bump-revision {bump} --mark-compacted" : "") + (request.Survivor is null ? "" : " --skip-hash-check");
         IEnumerable<Message> warnings =
             from member in Topology.Members
@@ -174,16 +210,38 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             $"Copy {source} to {Snapshot} on {string.Join(", ", members.AsEnumerable())}.",
             .. members.Select(member => Step(Effect.RenamesData, $"On {member}:", $"sh -ec {Quote(RestoreScript(member))}")),
             OnAll(Effect.RestartsEtcd, "Only if that has succeeded on each of these hosts, run", members, "start --no-block"),
-            $"Start the API servers, delete {Snapshot}, and refresh the topology with Import-EtcdCluster <topology file> -Refresh."
+            .. members.Select(member => VerifyRestore(member, EtcdIds.ClusterId(restored))),
+            $"Only if each check prints OK, start the API servers, delete {Snapshot}, and refresh the topology with "
+                + "Import-EtcdCluster <topology file> -Refresh."
                 + (canBump ? "" : " This etcd version cannot raise the revision, so also restart all kubelets and controllers."),
         ]);
 
         // One script, so that the old data stays in place if the restore fails.
-        string RestoreScript(EtcdMember member) => string.Join(
-            "; ",
-            $"{tool} snapshot restore {Snapshot} --data-dir {DirectoryOf(member)}/restored --name {Word(member.Name)} "
-                + $"--initial-advertise-peer-urls {Word(member.PeerUrl(Topology))} {options}",
-            RenameData(member), $"mv -T {DirectoryOf(member)}/restored/member {DataOf(member)}", $"rmdir {DirectoryOf(member)}/restored",
-            ChangeOwner(member));
+        string RestoreScript(EtcdMember member)
+        {
+            DataPaths paths = PathsOf(member);
+            string built = PathWord(paths.Directory) + "/restored";
+            List<string> commands =
+            [
+                $"{tool} snapshot restore {Snapshot} --data-dir {built} --name {Word(member.Name)} "
+                    + $"--initial-advertise-peer-urls {Word(member.PeerUrl(Topology))} {options}",
+                .. RenameData(paths),
+                $"mv -T {built}/member {PathWord(paths.Member)}",
+            ];
+            if (paths.HasOwnLog)
+            {
+                commands.Add($"mv -T {PathWord(paths.Member)}/wal {PathWord(paths.Log)}");
+            }
+
+            return string.Join("; ", [.. commands, $"rmdir {built}", ChangeOwner(paths)]);
+        }
     }
+
+    // etcd reads its cluster ID from the write-ahead log, so a member that has started on other data or an old log has another one.
+    private Message VerifyRestore(EtcdMember member, ulong clusterId) => Step(
+        Effect.Reads, $"Check the result on {member}:",
+        Shell(
+            $"for try in $(seq 20); do {Etcdctl(member)} member list -w fields | grep -q \"ClusterID.* {clusterId}$\" "
+                + "&& echo \"OK: etcd serves the restored data.\" && exit; sleep 2; done; "
+                + "echo \"FAILED: etcd does not serve the restored data.\"; exit 1"));
 }

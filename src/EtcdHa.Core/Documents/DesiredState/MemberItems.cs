@@ -158,8 +158,7 @@ internal static class MemberItems
     ];
 
     /// <summary>Returns the write-ahead log directory.</summary>
-    internal static string WalDirectory(EtcdTopology topology, EtcdMember member)
-        => member.ExtraValue(topology, "wal-dir") ?? UnixPath.Join(topology.DataDir, "member/wal");
+    internal static string WalDirectory(EtcdTopology topology, EtcdMember member) => DataPaths.Of(topology, member).Log;
 
     internal static FileItem Manifest(string text)
         => new(ManifestPath, Utf8(text), HostItem.RootOwner, PrivateFileMode, UnixPath.Parent(EtcdTopology.DefaultManifestDirectory))

@@ -7,7 +7,8 @@ chown -R -- "$owner" "$folder/data"
 data_aside "$data" "$log"
 aside "$stopped_manifest" "$stopped_manifest.$stamp"
 case $log in
-    "$data"/member/*) ;;
+    "$data"/member/wal) ;;
+    "$data"/member/*) [ ! -e "$folder/data/member/wal" ] || mv -T -- "$folder/data/member/wal" "$folder/data${log#"$data"}" ;;
     *)  if [ -e "$folder/data/member/wal" ]; then
             aside "$log" "$log.$stamp"
             [ -d "${log%/*}" ] || { mkdir -p -- "${log%/*}"; chown -- "$owner" "${log%/*}"; }

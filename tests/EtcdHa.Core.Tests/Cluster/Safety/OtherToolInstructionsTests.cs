@@ -1,5 +1,7 @@
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Tests.Cluster.Diagnosis;
 using EtcdHa.Core.Tests.Configuration.Topology;
 
@@ -82,6 +84,55 @@ public sealed class OtherToolInstructionsTests
     public void The_systemd_commands_have_the_unit_the_paths_and_the_IDs_of_this_cluster(string request, string first, string second)
         => Wording.Mentions(ManagerRule.Instructions(Services, Requests[request]), first, second);
 
+    [Theory]
+    [InlineData("topology", "/srv/etcd/wal")]
+    [InlineData("process", "/fast/wal/")]
+    [InlineData("unit", "/fast/wal")]
+    public void A_printed_restore_and_a_printed_repair_replace_a_separate_write_ahead_log(string source, string directory)
+    {
+        ClusterFacts facts = WithLog(source, directory);
+        string log = directory.TrimEnd('/');
+
+        Wording.Mentions(
+            ManagerRule.Instructions(facts, Requests["restore a snapshot"]), $"mv -T {log} {log}.",
+            $"mv -T /srv/etcd/member/wal {log};", $"--reference=/srv/etcd /srv/etcd/member {log}'");
+        Wording.Mentions(ManagerRule.Instructions(facts, Requests["repair"]), $"mv -T {log} {log}.", "mv -T /srv/etcd/member ");
+    }
+
+    // etcd's sample configuration file has an empty wal-dir.
+    [Theory]
+    [InlineData("")]
+    [InlineData("/srv/etcd/member/wal/")]
+    public void A_write_ahead_log_in_the_usual_place_changes_no_printed_command(string directory) => Assert.Equal(
+        $"{ManagerRule.Instructions(Services, Requests["restore a snapshot"])}",
+        $"{ManagerRule.Instructions(WithLog("topology", directory), Requests["restore a snapshot"])}");
+
+    [Fact]
+    public void The_last_command_of_a_printed_restore_looks_for_the_ID_of_the_restored_cluster()
+    {
+        ulong id = EtcdIds.ClusterId(Services.Topology with { ClusterId = null, InitialClusterToken = $"restored-{Services.ClusterId}" });
+
+        string last = ManagerRule.Instructions(Services, Requests["restore a snapshot"]).Lines.Last(line => line.Command is not null)
+            .Command!.Text;
+
+        Wording.Mentions(last, "--endpoints https://10.0.0.8:2379", "member list", $"{id}");
+    }
+
+    [Fact]
+    public void A_printed_repair_and_a_printed_change_of_address_keep_a_second_peer_URL()
+    {
+        ClusterFacts facts = Services with
+        {
+            MemberList = [.. Services.MemberList!.Select(e => e with { PeerUrls = [.. e.PeerUrls, $"https://{e.Name}.example:2380"] })],
+        };
+
+        Wording.Mentions(
+            ManagerRule.Instructions(facts, Requests["repair"]), "--peer-urls https://10.0.0.8:2380,https://infra2.example:2380");
+        Wording.Mentions(
+            ManagerRule.Instructions(facts, Requests["change an address"]),
+            "--peer-urls https://10.0.1.8:2380,https://infra2.example:2380");
+    }
+
     [Fact]
     public void The_only_stacked_member_changes_its_address_in_place()
     {
@@ -130,6 +181,21 @@ public sealed class OtherToolInstructionsTests
 
         Assert.Contains(present, text, StringComparison.Ordinal);
         Assert.DoesNotContain(absent, text, StringComparison.Ordinal);
+    }
+
+    private static ClusterFacts WithLog(string source, string directory)
+    {
+        var settings = EtcdCommandLine.Read(["--data-dir=/srv/etcd", $"--wal-dir={directory}"], [], []);
+        if (source == "process")
+        {
+            return FactEdits.WithHosts(
+                Services, host => host with { Etcd = host.Etcd with { Own = [host.Etcd.Own[0] with { Settings = settings }] } });
+        }
+
+        ClusterFacts stopped = FactEdits.WithHosts(Services, host => host with { Etcd = host.Etcd with { Own = [] } });
+        return source == "unit"
+            ? FactEdits.WithHosts(stopped, host => host with { UnitSettings = settings })
+            : stopped with { Topology = stopped.Topology with { ExtraArgs = [new("wal-dir", directory)] } };
     }
 
     private static ClusterFacts FactsOf(EtcdManager manager) => manager == EtcdManager.Kubeadm ? Stacked : Services;

@@ -38,6 +38,23 @@ public sealed class DataRestorerTests
         Assert.False(File.Exists(host[MemberItems.StoppedManifestPath]));
     }
 
+    [Theory]
+    [InlineData("/var/lib/etcd/member/log", "/var/lib/etcd/member/log")]
+    [InlineData("/var/lib/etcd/wal/", "/var/lib/etcd/wal")]
+    [InlineData("", "/var/lib/etcd/member/wal")]
+    public async Task The_new_log_is_where_etcd_looks_for_it(string flag, string log)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/var/lib/etcd/member/snap/db", "old");
+        host.Write(log + "/0.wal", "old");
+        host.Write(Folder + "/data/member/snap/db", "new");
+        host.Write(Folder + "/data/member/wal/0.wal", "new");
+
+        await On(host, Topology with { ExtraArgs = [new("wal-dir", flag)] }).SwapAsync(Token);
+
+        Assert.Equal("new", host.Read(log + "/0.wal"));
+    }
+
     [Fact]
     public async Task An_existing_restore_folder_that_no_restore_created_is_moved_aside()
     {

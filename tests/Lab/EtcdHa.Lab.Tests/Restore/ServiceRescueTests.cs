@@ -40,6 +40,31 @@ public sealed class ServiceRescueTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void A_printed_rollback_replaces_a_separate_write_ahead_log_and_its_last_command_shows_that()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        using IDisposable tools = cluster.InstallTools();
+        cluster.Edit(@"mv /var/lib/etcd/member/wal /var/lib/etcd/wal; sed -i 's,^    - etcd$,&\n    - --wal-dir=/var/lib/etcd/wal,' $m");
+        using IDisposable units = cluster.RunAsService();
+        using OperatorFolder folder = cluster.Import("");
+        EtcdBackup backup = folder.Succeed("T | Backup-EtcdCluster ./backups").As<EtcdBackup>().Single();
+        LabHost last = cluster.Hosts[^1];
+        last.Root($"{Client(last)} del kept; {Client(last)} put unwanted yes");
+        string instructions =
+            folder.Run($"T | Restore-EtcdCluster -BackupPath '{backup.Path}' -ClusterName prod -Rollback").Errors[0]
+                .ErrorDetails.RecommendedAction;
+        string snapshot = Convert.ToBase64String(File.ReadAllBytes(backup.Path));
+        Parallel.ForEach(cluster.Hosts, host => host.Root($"echo {snapshot} | base64 -d > /root/etcd-snapshot.db"));
+        int before = last.TryRoot(ShellAdvice.CommandsIn(instructions)[^1]).ExitCode;
+
+        ShellAdvice.Follow(instructions, cluster.Hosts);
+
+        Assert.All(cluster.Hosts, host => Assert.Equal(
+            "kept", host.Root($"until {Client(host)} get a z --keys-only; do sleep 0.5; done").Trim()));
+        Assert.Equal(1, before);
+    }
+
+    [LabFact]
     public void A_stopped_service_is_not_started_while_its_unit_forces_a_new_cluster()
     {
         const string DropIn = "/etc/systemd/system/etcd-member.service.d";
