@@ -57,7 +57,8 @@ internal static partial class InitialClusterFlag
         // etcd takes a blank after a comma as a part of the next name.
         if (pairs.All(pair => pair[0] != own))
         {
-            return $"lacks the member's name '{own}', and has {string.Join(", ", pairs.Select(pair => $"'{pair[0]}'").Distinct())}";
+            string names = string.Join(", ", pairs.Select(pair => $"\"{pair[0]}\"").Distinct());
+            return $"lacks the member's name \"{own}\", and has {names}";
         }
 
         if (UrlsOfOtherHosts(settings) is [_, ..] others)

@@ -28,6 +28,12 @@ public sealed class FirstStartTests
         Assert.Equal("BootstrapMemberListGuessed", Install(facts).Refusal(facts)?.ErrorId);
     }
 
+    [Theory]
+    [InlineData($"infra1=https://10.0.0.7:2380, {Own}", "\" infra0\"")]
+    [InlineData($"{Own},infra1=https://10.0.0.6:2380", "more than once")]
+    public void A_list_with_which_etcd_cannot_bootstrap_is_a_finding(string flag, string evidence) => Wording.Mentions(
+        ClusterStatus.Of(NeverStarted(flag)).Findings.Single(one => one.Id == EtcdFindingId.ManifestInvalid).Evidence, evidence);
+
     [Fact]
     public void A_topology_that_the_operator_has_confirmed_replaces_a_malformed_list()
     {
