@@ -26,6 +26,7 @@ internal static class ClusterDiagnosis
         UnfinishedFindings.FindMigration,
         DuplicateManifestFindings.FindDuplicatesThatStopEtcd,
         CauseFindings.FindCausesOfDownMembers,
+        DriftFindings.FindMembersWithOtherCa,
         CauseFindings.FindDamagedData,
 
         // What must be settled before a member is started or replaced
