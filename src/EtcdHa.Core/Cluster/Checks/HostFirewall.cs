@@ -20,6 +20,9 @@ internal sealed partial record HostFirewall(string Address, string? Tool, IReadO
     /// <summary>The firewalld zone of the interface that has the address; null for the default zone.</summary>
     public string? Zone { get; private init; }
 
+    /// <summary>The file from which iptables or nftables gets the blocking rules at boot; null if it is unknown.</summary>
+    public string? SavedRules { get; private init; }
+
     private string ZoneOption => Zone is null ? "" : $"--zone={Zone} ";
 
     /// <summary>Adds <see cref="Zone"/> to the answer of <see cref="Query"/>. It is separate because firewall-cmd is slow.</summary>
@@ -41,8 +44,10 @@ internal sealed partial record HostFirewall(string Address, string? Tool, IReadO
         string iptables = member.Address.Contains(':', StringComparison.Ordinal) ? "ip6tables" : "iptables";
         string[] chains = [.. InputChains(answer.Values("nft")).Distinct()];
         string? tool = answer.Values("firewall").FirstOrDefault(name => name is "firewalld" or "ufw" || name == iptables);
-        return new(member.Address, tool ?? (chains.Length > 0 ? "nftables" : null), chains)
+        tool ??= chains.Length > 0 ? "nftables" : null;
+        return new(member.Address, tool, chains)
         {
+            SavedRules = FindSavedRules(tool, chains, answer),
             Zone = answer.Values("firewall-zone").FirstOrDefault(ZoneName().IsMatch),
         };
     }
@@ -57,6 +62,7 @@ internal sealed partial record HostFirewall(string Address, string? Tool, IReadO
             null => ($"Open {what} to {member.Address} in the firewall or security group between the hosts, and check the outgoing rules "
                 + $"of the other hosts. No rule on {member} itself blocks incoming packets.", commands),
             "firewalld" or "ufw" => ($"Open {what} in {Tool}.", commands),
+            _ when SavedRules is not null => ($"Open {what} in {Tool}, also for the next boot.", commands),
             _ => ($"Open {what} in {Tool}. Add the rule to the saved rules too, so that it survives a reboot.", commands),
         };
     }
@@ -67,9 +73,28 @@ internal sealed partial record HostFirewall(string Address, string? Tool, IReadO
         null => [],
         "firewalld" => [$"firewall-cmd {ZoneOption}--add-port={port}/tcp", $"firewall-cmd --permanent {ZoneOption}--add-port={port}/tcp"],
         "ufw" => [$"ufw prepend allow proto tcp to {Word(Address)} port {port}"],
-        "nftables" => Chains.Select(chain => $"nft insert rule {chain} tcp dport {port} accept"),
-        _ => [$"{Tool} -I INPUT -p tcp --dport {port} -j ACCEPT"],
+        "nftables" => Chains.SelectMany(chain => AddRule("nft", $"insert rule {chain} tcp dport {port} accept", "$a ")),
+        _ => AddRule(Tool, $"-I INPUT -p tcp --dport {port} -j ACCEPT", @"/^\*filter/,/^COMMIT/!b; /^COMMIT/i "),
     };
+
+    // Saving the active rules would also save those of the container runtime and of kube-proxy.
+    private string[] AddRule(string program, string rule, string sedCommand)
+        => SavedRules is null ? [$"{program} {rule}"] : [$"{program} {rule}", $"sed -i {Quote(sedCommand + rule)} {SavedRules}"];
+
+    // A rule for a chain that the file does not define would keep the whole file from loading.
+    private static string? FindSavedRules(string? tool, string[] chains, HostAnswer answer)
+    {
+        string[] files = tool switch
+        {
+            "iptables" => ["/etc/iptables/rules.v4", "/etc/sysconfig/iptables"],
+            "ip6tables" => ["/etc/iptables/rules.v6", "/etc/sysconfig/ip6tables"],
+            "nftables" => ["/etc/nftables.conf", "/etc/sysconfig/nftables.conf"],
+            _ => [],
+        };
+        return tool == "nftables"
+            ? files.FirstOrDefault(file => !chains.Except(InputChains(answer.Values($"nft:{file}"))).Any())
+            : files.Intersect(answer.Values("saved-rules")).FirstOrDefault();
+    }
 
     // A packet must pass every input chain. The names become a command, so only plain ones are taken.
     private static IEnumerable<string> InputChains(IEnumerable<string> lines)

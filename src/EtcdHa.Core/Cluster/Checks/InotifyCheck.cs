@@ -12,6 +12,8 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// </summary>
 internal sealed class InotifyCheck : IHostCheck
 {
+    private const string SettingsFile = "/etc/sysctl.d/99-inotify.conf";
+
     // One each for manifests, volume plugins, plugin sockets, the serving certificate and cgroups.
     private const int KubeletInstances = 5;
 
@@ -28,8 +30,9 @@ internal sealed class InotifyCheck : IHostCheck
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Inotify;
         Message remedy = ShellSteps.Step(
-            Effect.ChangesHost, "Raise both limits, and add them to a file in /etc/sysctl.d:",
-            "sysctl -w fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288");
+            Effect.ChangesHost, "Raise both limits, also for the next boot:",
+            ShellSteps.Shell($"(echo fs.inotify.max_user_instances=512; echo fs.inotify.max_user_watches=524288) > {SettingsFile}"),
+            $"sysctl -p {SettingsFile}");
         long[] numbers = [.. answer.Rows("inotify", 4).Take(1).SelectMany(fields => fields)
             .Select(f => long.TryParse(f, NumberStyles.AllowLeadingWhite, CultureInfo.InvariantCulture, out long number) ? number : -1)];
         if (numbers is not [>= 0 and var instances, >= 0 and var used, >= 0 and var watches, >= 0 and var cgroups])

@@ -3,7 +3,7 @@ using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Cluster.Checks.CgroupDriverCommands;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 
 namespace EtcdHa.Core.Cluster.Checks;
@@ -11,9 +11,6 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>Checks the container runtime that the kubelet will use, and that both use the same cgroup driver.</summary>
 internal sealed class RuntimeCheck : IHostCheck
 {
-    private const string ContainerdFile = "/etc/containerd/config.toml";
-    private const string RestartContainerd = "systemctl restart containerd";
-
     // The word is part of the runtime's endpoint.
     private static readonly (string Word, string Unit)[] Services =
         [("containerd", "containerd.service"), ("crio", "crio.service"), ("docker", "docker.service")];
@@ -151,12 +148,11 @@ internal sealed class RuntimeCheck : IHostCheck
         }
         else
         {
-            string[] commands = Align(runtime, kubelet, answer);
+            string[] commands = CgroupDriverCommands.For(runtime, kubelet, answer.Values("containerd-config"));
             string remedy = isDedicated
                 ? $"Run Install-EtcdKubeletService to switch the kubelet to the {driver} cgroup driver. "
                     + $"Or select the {kubelet.CgroupDriver} driver in {runtime.DriverSetting} and restart the container runtime."
-                : $"Give both the same driver. The runtime's is in {runtime.DriverSetting}. If you change the kubelet's, also set it in "
-                    + "the kubelet-config ConfigMap, if all nodes use that driver.";
+                : "Give both the same driver, in a file that kubeadm upgrade keeps.";
             CheckResult error = Error(
                 Kind, $"the kubelet is configured for the {kubelet.CgroupDriver} cgroup driver, but {runtime.Runtime} uses {driver}",
                 remedy);
@@ -167,27 +163,5 @@ internal sealed class RuntimeCheck : IHostCheck
                 Commands = isDedicated ? [] : ShellSteps.Sudo(Effect.RestartsEtcd, commands),
             };
         }
-    }
-
-    // kubeadm writes the kubelet's file again at each upgrade, so the runtime is changed if its configuration allows a simple edit.
-    private static string[] Align(ObservedRuntime runtime, KubeletInUse kubelet, HostAnswer answer)
-    {
-        string value = kubelet.CgroupDriver == "systemd" ? "true" : "false";
-        string edit = $"sed -i.bak -E 's/(SystemdCgroup *= *).*/\\1{value}/' {ContainerdFile}";
-        string[] lines = answer.Values("containerd-config");
-        bool hasSetting = lines.Any(line => line.TrimStart().StartsWith("SystemdCgroup", StringComparison.Ordinal));
-        if (runtime.Runtime == EtcdContainerRuntime.Containerd && hasSetting)
-        {
-            return [edit, RestartContainerd];
-        }
-
-        if (runtime is { Runtime: EtcdContainerRuntime.Containerd, Version: { } found } && found >= new Version(1, 5) && lines.Length == 0)
-        {
-            return [ShellSteps.Shell($"mkdir -p /etc/containerd && containerd config default > {ContainerdFile}"), edit, RestartContainerd];
-        }
-
-        return kubelet.DriverFile is { } file
-            ? [$"sed -i.bak -e '/^cgroupDriver:/d' -e '$a cgroupDriver: {runtime.CgroupDriver}' {PosixShell.Word(file)}"]
-            : [$"sed -i.bak 's/--cgroup-driver=[a-z]*/--cgroup-driver={runtime.CgroupDriver}/' /var/lib/kubelet/kubeadm-flags.env"];
     }
 }

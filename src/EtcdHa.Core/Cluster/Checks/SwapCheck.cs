@@ -22,11 +22,12 @@ internal sealed class SwapCheck : IHostCheck
     public static IEnumerable<CheckResult> Evaluate(HostAnswer answer, bool allowsSwap)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Swap;
-        const string Remedy = "etcd misses heartbeats when its memory is swapped out. Turn swap off, also for the next boot. "
-            + "If a systemd swap unit turns it on, mask that unit.";
+        const string Remedy = "etcd misses heartbeats when its memory is swapped out. Turn swap off, also for the next boot.";
 
-        CommandLine[] commands =
-            ShellSteps.Sudo(Effect.ChangesHost, "swapoff -a", @"sed -i.bak -E 's/^([^#]\S*\s+\S+\s+swap\s)/#\1/' /etc/fstab");
+        // zram and swap partitions that systemd discovers are not in /etc/fstab.
+        CommandLine[] commands = ShellSteps.Sudo(
+            Effect.ChangesHost, "swapoff -a", @"sed -i.bak -E 's/^([^#]\S*\s+\S+\s+swap\s)/#\1/' /etc/fstab",
+            "systemctl mask swap.target");
 
         // The first line of /proc/swaps is the header.
         string[] lines = answer.Values("swap");

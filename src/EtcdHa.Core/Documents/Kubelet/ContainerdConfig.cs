@@ -17,6 +17,12 @@ internal sealed record ContainerdConfig(
     private const string CriRuntime = "io.containerd.cri.v1.runtime";
     private const string CriImages = "io.containerd.cri.v1.images";
 
+    /// <summary>The name of the default runtime.</summary>
+    public string RuntimeName { get; private init; } = "runc";
+
+    /// <summary>The plugin under which this format has the runtimes.</summary>
+    public string RuntimePlugin => RuntimePluginOf(Version);
+
     /// <c>registry.config_path</c>: directories separated by colons, or null if not set.
     public string? RegistryConfigPath { get; init; }
 
@@ -33,8 +39,7 @@ internal sealed record ContainerdConfig(
 
         long version = Find(config, "version") as long? ?? 1;
 
-        // The CRI plugin has a different name in each format version, and containerd ignores settings under the other names.
-        object? plugin = Find(config, "plugins", version switch { 1 => "cri", 2 => Cri, _ => CriRuntime });
+        object? plugin = Find(config, "plugins", RuntimePluginOf(version));
         string name = Find(plugin, "containerd", "default_runtime_name") as string ?? "runc";
         object? runtime = Find(plugin, "containerd", "runtimes", name);
         object? sandbox = version < 3 ? Find(plugin, "sandbox_image") : Find(config, "plugins", CriImages, "pinned_images", "sandbox");
@@ -47,6 +52,7 @@ internal sealed record ContainerdConfig(
             Find(plugin, "systemd_cgroup") is true,
             Text(sandbox))
         {
+            RuntimeName = name,
             RegistryConfigPath = Text(Find(registry, "config_path")),
             InlineMirrors = Find(registry, "mirrors") is TomlTable mirrors ? Text(string.Join(' ', mirrors.Keys)) : null,
         };
@@ -61,6 +67,9 @@ internal sealed record ContainerdConfig(
         RegistryConfigPath = file.RegistryConfigPath ?? RegistryConfigPath,
         InlineMirrors = file.InlineMirrors ?? InlineMirrors,
     };
+
+    // The CRI plugin has a different name in each format version, and containerd ignores settings under the other names.
+    private static string RuntimePluginOf(long version) => version switch { 1 => "cri", 2 => Cri, _ => CriRuntime };
 
     private static string? Text(object? value) => value is string { Length: > 0 } text && !text.Any(char.IsControl) ? text : null;
 
