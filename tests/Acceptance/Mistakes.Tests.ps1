@@ -135,8 +135,8 @@ Describe 'The pipeline of the kubeadm guide' {
 
     It 'explains <Id> within 30 s, also in the status, and succeeds without a prompt after the correction' -Tag FirstStart -ForEach @(
         @{ Id = 'ImageNotPulled'; Cause = 'etcd:3.5.99-0'; Pattern = 'imageTag: .*'; Mistake = 'imageTag: 3.5.99-0' }
-        @{ Id = 'ManifestInvalid'; Cause = 'quota-backend-byte'; Pattern = 'imageTag: .*'; Mistake = "`$0`nextraArgs:`n  quota-backend-byte: '1'" }
-        @{ Id = 'NeverStarted'; Cause = '1d'; Pattern = 'imageTag: .*'; Mistake = "`$0`nextraArgs:`n  auto-compaction-retention: 1d" }
+        @{ Id = 'ManifestInvalid'; Cause = 'log-outputs'; Pattern = 'imageTag: .*'; Mistake = "`$0`nextraArgs:`n  log-outputs: /missing/etcd.log" }
+        @{ Id = 'NeverStarted'; Cause = 'GOMEMLIMIT'; Pattern = 'imageTag: .*'; Mistake = "`$0`nextraEnvs:`n  - {name: GOMEMLIMIT, value: 8GB}" }
     ) {
         $correct = Get-Content ./etcd.yaml -Raw
         Edit-File ./etcd.yaml $Pattern $Mistake
@@ -157,15 +157,32 @@ Describe 'The pipeline of the kubeadm guide' {
         Assert-GuideSucceeds
     }
 
+    It 'writes no manifest with <Mistake>, which etcd would reject, and succeeds after the correction' -ForEach @(
+        @{ Mistake = 'quota-backend-byte: 1'; Cause = 'did you mean --quota-backend-bytes' }
+        @{ Mistake = 'auto-compaction-retention: 1d'; Cause = 'auto-compaction-retention=1d' }
+    ) {
+        $correct = Get-Content ./etcd.yaml -Raw
+        Edit-File ./etcd.yaml 'imageTag: .*' "`$0`nextraArgs:`n  $Mistake"
+
+        $run = Invoke-Guide
+
+        $run.Healthy | Should -BeExactly $false
+        Get-ErrorId $run.Errors[0] | Should -Be EtcdSettingRejected
+        "$($run.Errors[0])" | Should -Match $Cause
+        $topology.Members | ForEach-Object { Invoke-Lab ssh $_.Name 'sudo find /etc/kubernetes -name etcd.yaml' } | Should -BeNullOrEmpty
+        Set-Content ./etcd.yaml $correct
+        Assert-GuideSucceeds
+    }
+
     It 'does not report lost data if only one member has never started' {
         $correct = Get-Content ./etcd.yaml -Raw
-        Edit-File ./etcd.yaml "(?m)^( *)address: $($third.Address)" "`$0`n`$1extraArgs: {quota-backend-bytes: 8GB}"
+        Edit-File ./etcd.yaml "(?m)^( *)address: $($third.Address)" "`$0`n`$1extraArgs: {log-outputs: /missing/etcd.log}"
 
         { Install-EtcdCluster ./etcd.yaml -Confirm:$false 3>$null 6>$null } | Should -Throw -ErrorId 'MemberBlocked,*'
 
         (Get-EtcdMember 3>$null).State | Should -Be Healthy, Healthy, StartFailed
         $finding = (Get-EtcdCluster 3>$null).Findings | Where-Object Members -Contains $third.Name | Select-Object -First 1
-        $finding.Evidence | Should -Match 8GB
+        $finding.Evidence | Should -Match log-outputs
         Set-Content ./etcd.yaml $correct
         $advised = $finding.Actions.Command | Where-Object { $_ } | Select-Object -First 1
         $null = & ([scriptblock]::Create("$advised -Confirm:`$false")) 3>$null 6>$null

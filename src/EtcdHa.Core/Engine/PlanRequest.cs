@@ -32,6 +32,9 @@ internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMemb
     /// <inheritdoc cref="MemberTarget.FindsDrift"/>
     public bool FindsDrift { get; init; }
 
+    /// <inheritdoc cref="MemberTarget.IsRecovery"/>
+    public bool IsRecovery { get; init; }
+
     /// <param name="session">Null if the host's name is not needed.</param>
     public MemberTarget Target(EtcdMember member, HostSession? session = null)
         => new(Topology, member, session?.HostName ?? "", StagingPath)
@@ -39,6 +42,7 @@ internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMemb
             Settings = Settings,
             ListedPeerUrls = ListedPeerUrls,
             FindsDrift = FindsDrift,
+            IsRecovery = IsRecovery,
             Kept = Kept.GetValueOrDefault(member.Name),
             DropsFurtherCas = WithFurtherCas.Contains(member.Name),
         };

@@ -24,6 +24,9 @@ internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string Ho
     /// <summary>Whether the host is only compared. A file of another version of EtcdHa then counts as up to date.</summary>
     public bool FindsDrift { get; init; }
 
+    /// <summary>Whether the command is a restore or a repair. It must not fail for a setting that the topology happens to have.</summary>
+    public bool IsRecovery { get; init; }
+
     public KubeletOptions Kubelet => KubeletOptions.Of(Topology, Member);
 
     /// <summary>The manifest that kubeadm on the host has generated; null if EtcdHa generates it.</summary>

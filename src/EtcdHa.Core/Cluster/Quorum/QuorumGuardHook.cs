@@ -43,6 +43,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
                 }
 
                 _permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(target.Member, host, change), cancellationToken);
+                RequireSameManifest(_permit);
                 await quorumGuard.V2Store.CheckAsync(_permit, cancellationToken);
             }
         }
@@ -69,6 +70,19 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         if (inner is not null)
         {
             await inner.EndedAsync(changes, cancellationToken);
+        }
+    }
+
+    // The guard may have waited for minutes since the host's manifest was read and edited.
+    private void RequireSameManifest(DisruptionPermit permit)
+    {
+        HostEtcd latest = permit.View?.Hosts.GetValueOrDefault(target.Member.Name) ?? permit.Before;
+        if (target.Kept is not null && _seen is not null && latest.Manifest != _seen.Manifest)
+        {
+            throw new EtcdPlanException(EtcdError.PlanOutdated, $"{target.HostName}: {MemberItems.ManifestPath} has just changed")
+            {
+                Subject = target.Member,
+            };
         }
     }
 

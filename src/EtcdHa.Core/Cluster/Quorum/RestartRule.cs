@@ -1,4 +1,5 @@
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 
@@ -50,6 +51,21 @@ internal static class RestartRule
         }
 
         return null;
+    }
+
+    /// <summary>Refuses a manifest with a setting that etcd certainly rejects, unless the member already has that fault.</summary>
+    /// <param name="found">The member's present manifest; null if it has none.</param>
+    public static EtcdHostException? SettingRefusal(EtcdMember member, string manifest, string? found)
+    {
+        IEnumerable<RejectedSetting> known = EtcdPod.Parse(found)?.RejectedSettings ?? [];
+        string reasons = string.Join(", and ", EtcdPod.Parse(manifest)?.RejectedSettings.Except(known).Select(one => one.Reason) ?? []);
+        if (reasons.Length > 0)
+        {
+            return new(EtcdError.EtcdSettingRejected, member, reasons) { Subject = member };
+        }
+
+        IEnumerable<string> arguments = ManifestDifference.CommandOf(manifest) ?? [];
+        return ValueRefusal(arguments.Except(ManifestDifference.CommandOf(found ?? "") ?? []), VersionOf(manifest));
     }
 
     /// <summary>Returns the etcd version of a manifest's image; null if the image has no version.</summary>

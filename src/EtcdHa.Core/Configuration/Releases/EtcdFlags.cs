@@ -16,6 +16,15 @@ internal static class EtcdFlags
     /// <summary>The oldest etcd version whose command line flags EtcdHa knows.</summary>
     public static Version Oldest { get; } = new(3, 2, 0);
 
+    // The newest release of each minor version whose flags were read. Patch releases have added flags and values.
+    private static readonly Version[] Checked = [new(3, 2, 32), new(3, 3, 27), new(3, 4, 45), new(3, 5, 37), new(3, 6, 18), new(3, 7, 5)];
+
+    // etcd accepts these flags of its first releases, with any value.
+    private static readonly string[] Ignored = Words("""
+        cluster-active-size cluster-remove-delay cluster-sync-interval config force max-result-buffer max-retry-attempts
+        peer-election-timeout peer-heartbeat-interval retry-interval snapshot test.coverprofile test.outputdir v vv
+        """);
+
     private static readonly FrozenDictionary<string, EtcdVersionSpan> Spans = new Dictionary<string, EtcdVersionSpan>(
     [
         .. Rows("3.2.0", null, """
@@ -98,9 +107,19 @@ internal static class EtcdFlags
     /// <param name="argument">As on the command line: <c>--name=value</c>.</param>
     public static EtcdVersionSpan? FindValue(string argument) => Values.GetValueOrDefault(argument);
 
+    /// <summary>Checks whether all flags and values of an etcd release are known.</summary>
+    public static bool IsChecked(Version? etcd)
+        => Checked.Any(newest => (newest.Major, newest.Minor) == (etcd?.Major, etcd?.Minor) && etcd <= newest);
+
+    /// <summary>Checks whether an etcd release certainly lacks a flag.</summary>
+    public static bool IsRejected(string flag, Version? etcd)
+        => IsChecked(etcd) && !Ignored.Contains(flag) && Find(flag)?.Includes(etcd!) != true;
+
+    public static string[] Words(string text) => text.Split((char[])[' ', '\n', '\r'], StringSplitOptions.RemoveEmptyEntries);
+
     private static IEnumerable<KeyValuePair<string, EtcdVersionSpan>> Rows(string since, string? removedIn, string flags)
     {
         var span = EtcdVersionSpan.Of(since, removedIn);
-        return flags.Split((char[])[' ', '\n', '\r'], StringSplitOptions.RemoveEmptyEntries).Select(f => KeyValuePair.Create(f, span));
+        return Words(flags).Select(f => KeyValuePair.Create(f, span));
     }
 }

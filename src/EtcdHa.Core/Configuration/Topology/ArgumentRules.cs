@@ -113,17 +113,7 @@ internal static partial class ArgumentRules
         }
 
         // Validate each ETCD_* variable by the rules of its flag.
-        EtcdTopology flags = topology with
-        {
-            ExtraArgs =
-            [
-                .. topology.ExtraArgs,
-                .. from variable in topology.ExtraEnvs
-                   let flag = FlagOf(variable.Name)
-                   where flag is not null && variable.FieldPath is null
-                   select new EtcdNameValue(flag, variable.Value),
-            ],
-        };
+        EtcdTopology flags = topology with { ExtraArgs = [.. topology.ExtraArgs, .. SettingsIn(topology.ExtraEnvs)] };
         warnings.AddRange(ArgumentValues.Check(flags));
         ListenerRules.Check(flags, members, warnings);
         CheckVariables(topology.ExtraEnvs);
@@ -209,6 +199,13 @@ internal static partial class ArgumentRules
     /// <summary>Returns the flag that an ETCD_* environment variable stands for, or null for any other variable.</summary>
     internal static string? FlagOf(string? variable) => variable?.StartsWith("ETCD_", StringComparison.Ordinal) == true
         ? variable["ETCD_".Length..].ToLowerInvariant().Replace('_', '-') : null;
+
+    /// <summary>Returns the ETCD_* variables that have a value, under the names of their flags. etcd ignores an empty one.</summary>
+    internal static IEnumerable<EtcdNameValue> SettingsIn(IEnumerable<EtcdEnvironmentVariable> variables) =>
+        from variable in variables
+        let flag = FlagOf(variable.Name)
+        where flag is not null && variable is { FieldPath: null, Value.Length: > 0 }
+        select new EtcdNameValue(flag, variable.Value);
 
     private static void CheckFieldPath(EtcdEnvironmentVariable variable)
     {

@@ -8,9 +8,6 @@ internal static class ListenerRules
     /// <param name="members">The members that run with the topology's extra arguments.</param>
     public static void Check(EtcdTopology topology, IReadOnlyList<EtcdMember> members, List<string> warnings)
     {
-        warnings.AddRange(MemberListener.GivenUrls(topology).Where(g => MemberListener.Of(g.Flag, g.Url) is null).Select(
-            g => $"etcd cannot start with the URL '{g.Url}' in the flag {g.Flag}. "
-                + "Use the form http://address:port, with an IP address and no path."));
         string? metrics = topology.ExtraArgs.LastOrDefault(a => a.Name == EtcdFlags.ListenMetricsUrls)?.Value;
         if (metrics?.StartsWith("https:", StringComparison.Ordinal) == true)
         {

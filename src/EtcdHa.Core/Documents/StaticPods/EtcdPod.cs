@@ -21,9 +21,7 @@ internal sealed class EtcdPod
     {
         _root = root;
         _observed = observed;
-        IEnumerable<EtcdNameValue> variables = observed.Environment
-            .Where(v => v.FieldPath is null && v.Value.Length > 0 && ArgumentRules.FlagOf(v.Name) is not null)
-            .Select(v => new EtcdNameValue(ArgumentRules.FlagOf(v.Name)!, v.Value));
+        IEnumerable<EtcdNameValue> variables = ArgumentRules.SettingsIn(observed.Environment);
         Settings = variables.Concat(observed.Flags).GroupBy(flag => flag.Name).ToDictionary(same => same.Key, same => same.Last().Value);
     }
 
@@ -37,6 +35,11 @@ internal sealed class EtcdPod
 
     /// <summary>Whether the container starts etcd itself, and not through a shell or another program.</summary>
     public bool StartsEtcdDirectly => new PodFlags(ContainerOf(_root)).StartsEtcdDirectly;
+
+    /// <summary>Empty if a script or a configuration file has the settings, because etcd may then get other ones.</summary>
+    public IEnumerable<RejectedSetting> RejectedSettings => new PodFlags(ContainerOf(_root)).IsEditable
+        ? [.. RejectedSetting.In(_observed.Flags, _observed.Environment, EtcdImage.VersionIn(Image)), .. FindFailingProbe()]
+        : [];
 
     /// <summary>Parses a manifest. Returns null if the text is not a pod with a command.</summary>
     public static EtcdPod? Parse(string? manifest)
@@ -101,6 +104,18 @@ internal sealed class EtcdPod
         orderby setting.Key
         let value = setting.Key == EtcdFlags.FeatureGates ? string.Join(',', setting.Value.Split(',').Order()) : setting.Value
         select $"--{setting.Key}={value}";
+
+    // Such an etcd is healthy until the kubelet gives up, minutes later. By then, all members would have the setting.
+    private IEnumerable<RejectedSetting> FindFailingProbe()
+    {
+        const string Flag = EtcdFlags.ListenMetricsUrls;
+        JsonObject? probe = (ContainerOf(_root)["livenessProbe"] as JsonObject)?["httpGet"] as JsonObject;
+        bool listensWithTls = Settings.GetValueOrDefault(Flag, "").StartsWith("https:", StringComparison.Ordinal);
+        if (listensWithTls && $"{probe?["scheme"]}" == "HTTPS" && Settings.GetValueOrDefault("trusted-ca-file", "").Length > 0)
+        {
+            yield return new(Flag, $"{Flag} must start with an http URL, since the kubelet's probes have no client certificate");
+        }
+    }
 
     private long SecurityId(string field) => new[] { ContainerOf(_root), _root["spec"]! }
         .Select(owner => (owner["securityContext"] as JsonObject)?[field]?.ToString())

@@ -79,12 +79,14 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
         return Change != ManifestChange.Identity || CanReplace(EtcdPod.Parse(edited)!, desired) ? edited : null;
     }
 
-    // A repair or a restore prepares the data and the certificates where the topology says. A flag that this etcd does not know, or a
+    // A repair or a restore prepares the data and the certificates where the topology says. A setting that this etcd rejects, or a
     // wrong listen address, may be the very reason why the member is down.
     private static bool CanReplace(EtcdPod edited, EtcdPod desired)
     {
         string[] fixedFlags = [.. CertificatePaths.Flags.Values, CertificatePaths.PeerCaFlag, "data-dir", WalVolume.Flag];
-        return HasDesiredLocations() && FurtherPeerUrls.Advertises(edited, desired) && HasOnlyKnownFlags() && ListensAsDesired();
+        bool hasOwnRejectedSetting = edited.RejectedSettings.Except(desired.RejectedSettings).Any();
+        return HasDesiredLocations() && FurtherPeerUrls.Advertises(edited, desired) && HasOnlyKnownFlags() && !hasOwnRejectedSetting
+            && ListensAsDesired();
 
         bool HasDesiredLocations()
             => fixedFlags.All(flag => edited.Settings.GetValueOrDefault(flag) == desired.Settings.GetValueOrDefault(flag));

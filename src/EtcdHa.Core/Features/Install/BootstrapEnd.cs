@@ -111,8 +111,10 @@ internal sealed class BootstrapEnd(ClusterContext context, PlanRequest request)
     private async Task DisableAsync(ClusterContext cluster, bool hasClients, bool isConfirmed, CancellationToken cancellationToken)
     {
         EtcdMember[] candidates = Restarting;
-        bool[] isPending = await Task.WhenAll(candidates.Select(IsPendingAsync));
-        EtcdMember[] members = [.. candidates.Where((_, i) => isPending[i])];
+        string[] manifests = await Task.WhenAll(candidates.Select(member => ReadManifestAsync(member, cancellationToken)));
+        Dictionary<string, KeptManifest> kept = candidates.Zip(manifests).Where(found => IsPending(found.Second))
+            .ToDictionary(found => found.First.Name, found => new KeptManifest(found.Second, ManifestChange.Bootstrap));
+        EtcdMember[] members = [.. candidates.Where(member => kept.ContainsKey(member.Name))];
         if (members.Length == 0)
         {
             return;
@@ -137,19 +139,14 @@ internal sealed class BootstrapEnd(ClusterContext context, PlanRequest request)
         await restarting.With(failures.Events).RollAsync(guard, members, RestartAsync, cancellationToken);
         failures.ThrowIfAny();
 
-        async Task<bool> IsPendingAsync(EtcdMember member)
-        {
-            EtcdPod pod = EtcdPod.Parse(await ReadManifestAsync(member, cancellationToken))!;
-            return pod.Settings.GetValueOrDefault(InitialClusterState.Flag) != InitialClusterState.Existing;
-        }
+        static bool IsPending(string manifest)
+            => EtcdPod.Parse(manifest)!.Settings.GetValueOrDefault(InitialClusterState.Flag) != InitialClusterState.Existing;
 
-        // kubeadm or the operator may have written the manifest, even while the earlier members restarted, so only the flag changes.
         async Task RestartAsync(EtcdMember member, CancellationToken token)
         {
             cluster.Events.Progress(member, "Disabling bootstrapping");
             HostSession session = await cluster.Hosts.OpenAsync(member, token);
-            KeptManifest kept = new(await ReadManifestAsync(member, token), ManifestChange.Bootstrap);
-            MemberTarget target = (request with { Topology = cluster.Topology }).Target(member, session) with { Kept = kept };
+            MemberTarget target = (request with { Topology = cluster.Topology, Kept = kept }).Target(member, session);
             var tools = new ChangeTools(restarting.Log, new QuorumGuardHook(guard, session, target));
             await StaticPodInstaller.InstallAsync(session, target, expected: null, EtcdManifestGenerator.Native, tools, token);
         }

@@ -48,6 +48,8 @@ internal sealed class InstallPlanner(ClusterContext context)
     /// <exception cref="EtcdStagingException">The staging folder cannot be read.</exception>
     public async Task<PlanningResult> PlanAsync(PlanRequest request, CancellationToken cancellationToken)
     {
+        bool isRecovery = context.Guard?.Request.Operation is ClusterOperation.Restore or ClusterOperation.RepairMember;
+        request = request with { IsRecovery = isRecovery };
         if (Only is null)
         {
             // The plan has the exact content of every generated file, and some of those files contain the token.

@@ -1,5 +1,6 @@
 using System.Text;
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
@@ -22,7 +23,7 @@ internal static class KeptManifests
 
     /// <summary>Returns the manifests that an upgrade edits.</summary>
     /// <param name="hops">The topologies that the upgrade installs, in order.</param>
-    /// <exception cref="EtcdHostException"><c>ManifestNotEditable</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ManifestNotEditable</c>, <c>EtcdSettingRejected</c>.</exception>
     public static Dictionary<string, KeptManifest> ForUpgrade(
         ClusterContext context, IReadOnlyDictionary<string, HostEtcd> hosts, IReadOnlyList<EtcdTopology> hops, ManifestChange change)
     {
@@ -35,6 +36,15 @@ internal static class KeptManifests
             if (edited.Contains(null))
             {
                 throw new EtcdHostException(EtcdError.ManifestNotEditable, context.Hosts.NameOf(member), member) { Subject = member };
+            }
+
+            // A later hop must not be refused when the members already have the first.
+            foreach (string? text in edited)
+            {
+                if (RestartRule.SettingRefusal(member, text!, manifest.Text) is { } refusal)
+                {
+                    throw refusal;
+                }
             }
 
             Warn(context.With(hops[^1]), member, isKept: true, edited[^1]!);

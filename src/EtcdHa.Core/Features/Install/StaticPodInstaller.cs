@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
@@ -34,15 +35,11 @@ internal static class StaticPodInstaller
         }
 
         string? kubeadm = null;
-        string manifest;
+        string? manifest = null;
         if (generator == EtcdManifestGenerator.Kubeadm)
         {
             (kubeadm, manifest) = await HostKubeadm.ManifestAsync(session, target, cancellationToken);
             manifest = EtcdManifest.Customize(target.Topology, target.Member, manifest);
-        }
-        else
-        {
-            manifest = target.Manifest;
         }
 
         IReadOnlyList<ItemChange> changes =
@@ -66,7 +63,7 @@ internal static class StaticPodInstaller
             StagingPath = target.StagingPath,
             HostName = target.HostName,
             Path = MemberItems.ManifestPath,
-            Image = ManifestDifference.ImageOf(manifest) ?? "",
+            Image = ManifestDifference.ImageOf(manifest ?? target.Manifest) ?? "",
             Generator = generator,
             Steps = results,
             Status = ChangeSummary.Of(results),
@@ -92,7 +89,8 @@ internal static class StaticPodInstaller
 
     /// <summary>Returns the changes that must be made on a member's host before the kubelet can start etcd.</summary>
     /// <param name="manifest">The manifest to install. If null, EtcdHa generates the manifest.</param>
-    /// <exception cref="EtcdHostException"><c>MemberStopped</c>, and the errors of <see cref="StaleData.Decide"/>.</exception>
+    /// <exception cref="EtcdHostException"><c>MemberStopped</c>, <c>MemberNotInstalled</c>, <c>ManifestNotEditable</c>,
+    /// <c>EtcdSettingRejected</c>, and the errors of <see cref="StaleData.Decide"/>.</exception>
     public static IReadOnlyList<ItemChange> Decide(MemberTarget target, HostAnswer answer, string? manifest = null)
     {
         if (answer.Of(HostEtcd.StoppedQuery) is not null)
@@ -101,10 +99,16 @@ internal static class StaticPodInstaller
         }
 
         string? found = answer.Of(HostEtcd.ManifestQuery);
+        target = target with { Kept = CurrentManifest(target, found) };
         string desired = manifest ?? target.Manifest;
         if (target.Kept is null)
         {
             desired = WithBootstrapFlags(target, desired, found);
+        }
+
+        if (!target.IsRecovery && RestartRule.SettingRefusal(target.Member, desired, found ?? target.Kept?.Text) is { } refusal)
+        {
+            throw refusal;
         }
 
         RefuseOtherUser(target, found, answer.State.Paths[target.Topology.DataDir]);
@@ -126,6 +130,30 @@ internal static class StaticPodInstaller
         {
             yield return $"{target.HostName}: the kubelet runs every file in the manifest folder, including {string.Join(", ", others)}.";
         }
+    }
+
+    // kubeadm or the operator may have written the manifest since the plan, even while the earlier members restarted.
+    private static KeptManifest? CurrentManifest(MemberTarget target, string? found)
+    {
+        if (target.Kept is not { } planned || found == planned.Text)
+        {
+            return target.Kept;
+        }
+
+        KeptManifest? current = found is null ? null : planned with { Text = found };
+        if (current?.Edit(target.Topology, target.Member) is not null)
+        {
+            return current;
+        }
+
+        // A repair or a restore has moved the manifest aside itself, and replaces one that would not work.
+        if (planned.Change == ManifestChange.Identity)
+        {
+            return planned;
+        }
+
+        EtcdError error = found is null ? EtcdError.MemberNotInstalled : EtcdError.ManifestNotEditable;
+        throw new EtcdHostException(error, target.HostName, target.Member, MemberItems.ManifestPath) { Subject = target.Member };
     }
 
     private static string WithBootstrapFlags(MemberTarget target, string desired, string? found)

@@ -1,4 +1,5 @@
 using EtcdHa.Async;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
@@ -44,6 +45,11 @@ public sealed class NewEtcdStaticPodManifestCommand : MemberCommand
         {
             var folder = new StagingFolder(work.StagingPath);
             string content = EtcdManifest.Write(work.Topology, work.Member);
+            if (RestartRule.SettingRefusal(work.Member, content, found: null) is { } refusal)
+            {
+                throw refusal;
+            }
+
             string path = folder.ManifestPath(work.Member);
             EtcdChange status = folder.WriteGenerated(path, content);
             pipeline.WriteVerbose($"{work.Member}: {path}: {status}");

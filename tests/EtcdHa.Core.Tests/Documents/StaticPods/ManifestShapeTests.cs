@@ -120,6 +120,7 @@ public sealed class ManifestShapeTests
 
     [Theory]
     [InlineData("    - etcd\n", "$0    - --no-such-flag\n")]
+    [InlineData("    - etcd\n", "$0    - --auto-compaction-retention=7d\n")]
     [InlineData("    - etcd\n", "$0    - --log-package-levels=etcdserver=DEBUG\n")]
     [InlineData("listen-peer-urls=https://10.0.0.8", "listen-peer-urls=https://10.0.0.99")]
     [InlineData("peer-trusted-ca-file=.*", "peer-trusted-ca-file=/etc/kubernetes/pki/etcd/old.crt")]

@@ -231,7 +231,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         await using ClusterWatch observer = await ClusterWatch.StartAsync([.. hosts.Take(3)], staging);
         session.Set(
-            "new", new EtcdMember(hosts[3].Name, hosts[3].Address) { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
+            "new", new EtcdMember(hosts[3].Name, hosts[3].Address) { ExtraArgs = [new("log-outputs", "/missing/etcd.log")] });
 
         ScriptResult failed = session.Run(
             "$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false -HealthTimeout 15 -CatchUpTimeout 15", ScriptTimeout);

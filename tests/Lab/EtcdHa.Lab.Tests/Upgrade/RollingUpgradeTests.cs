@@ -7,6 +7,15 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class RollingUpgradeTests(OwnClusters clusters)
 {
+    private const string AddFlagToNewEtcd = """
+        cat > /usr/local/bin/podman <<'END'
+        #!/bin/sh
+        if [ "$2" = play ] && grep -q etcd:3.5 "$4"; then sed -i 's/^    - etcd$/&\n    - --logger=capnslog/' "$4"; fi
+        exec /usr/bin/podman "$@"
+        END
+        chmod 755 /usr/local/bin/podman
+        """;
+
     private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(6);
 
     // Kubernetes 1.30 is the newest version whose manifest works with etcd 3.4.
@@ -119,9 +128,21 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
         session.Run("$topology | Move-EtcdLeader -To infra0 -StagingPath $staging -Confirm:$false");
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
+        Assert.Equal("EtcdSettingRejected", Refusal(session, "Update-EtcdCluster -EtcdVersion 3.5.16"));
+        Assert.Equal(["3.4.23", "3.4.23", "3.4.23"], Versions(session));
 
+        // An upgrade keeps the flags of the manifest on the host. Only an installation removes the flag that etcd 3.5 rejects.
+        session.Set("topology", topology);
+        session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
+
+        // The runtime now adds the flag, so that no check can foresee the exit.
         const string Command = "$topology | Update-EtcdCluster -EtcdVersion 3.5.16 -StagingPath $staging -HealthTimeout 20 -Confirm:$false";
-        ScriptResult paused = session.Run(Command, ScriptTimeout);
+        ScriptResult paused;
+        using (hosts[2].Inject(AddFlagToNewEtcd, "rm /usr/local/bin/podman"))
+        {
+            paused = session.Run(Command, ScriptTimeout);
+        }
+
         Assert.Equal(["ManifestRolledBack", "MemberSkipped", "UpgradePaused"], paused.ErrorIds);
         Assert.Equal(EtcdRunOutcome.Failed, paused.As<EtcdOperation>().Single().Outcome);
         Assert.Equal(["3.4.23", "3.4.23", "3.5.16"], Versions(session));
@@ -131,9 +152,6 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         Update(session, "Update-EtcdCluster -Undo");
         Assert.Equal(["3.4.23", "3.4.23", "3.4.23"], Versions(session));
 
-        // An upgrade keeps the flags of the manifest on the host. Only an installation removes the flag that etcd 3.5 rejects.
-        session.Set("topology", topology);
-        session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
         Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16 -HoldLast");
         Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16");
         Assert.Equal(["3.5.16", "3.5.16", "3.5.16"], Versions(session));
