@@ -49,19 +49,27 @@ internal static partial class EtcdLog
         }
     }
 
-    /// <summary>Finds the last error with which etcd or the API server rejected its command line; null if there is none.</summary>
-    /// <returns>The flag as a manifest has it, or an empty text if etcd names no flag; and the error.</returns>
-    public static (string Flag, string Error)? RejectedFlag(IEnumerable<LogLine> lines)
+    /// <summary>Finds the error with which etcd or the API server has rejected its settings; null if there is none.</summary>
+    /// <param name="settings">Those of the present manifest. The log may be from before it was corrected.</param>
+    /// <returns>The names of the flags at fault, or none if the error does not show them; and the error.</returns>
+    public static (string[] Flags, string Error)? RejectedFlags(IReadOnlyList<LogLine> lines, IReadOnlyList<EtcdNameValue> settings)
     {
-        LogLine? error = lines.LastOrDefault(line => line.IsFlagError || InvalidFlags().IsMatch(line.Text));
-        if (error is null)
+        if (lines.LastOrDefault(line => line.IsFlagError || InvalidFlags().IsMatch(line.Text)) is { } error)
+        {
+            Match named = NamedFlag().Match(error.Text);
+            string[] flags = named.Success ? [.. settings.Where(s => IsNamed(s, named)).Select(s => s.Name)] : Mentioned(error, settings);
+            return named.Success && flags.Length == 0 ? null : ([.. flags.Distinct()], LogQuote.Of(error));
+        }
+
+        // Any other error that has a path or a URL is about that file or peer.
+        LogLine? last = lines.LastOrDefault(line => line.Level == EtcdLogLevel.Fatal) ?? lines.LastOrDefault(line => line.Text.Length > 0);
+        if (last is null or { Level: < EtcdLogLevel.Error })
         {
             return null;
         }
 
-        Match named = NamedFlag().Match(error.Text);
-        string flag = named.Success ? $"--{named.Groups["flag"].Value}={named.Groups["value"].Value}" : "";
-        return (flag, LogQuote.Of(error));
+        string[] blamed = Mentioned(last, [.. settings.Where(setting => !setting.Value.Contains('/', StringComparison.Ordinal))]);
+        return blamed.Length == 0 ? null : (blamed, LogQuote.Of(last));
     }
 
     /// <summary>Returns the minor version of data that etcd has refused as too new; null if it has not.</summary>
@@ -144,6 +152,26 @@ internal static partial class EtcdLog
     /// <summary>Whether messages from <c>LastErrors</c> say that the cluster has removed the member.</summary>
     public static bool ReportsRemoval(string errors) => errors.Contains(Removed, StringComparison.Ordinal);
 
+    // A value that Go has escaped is not compared.
+    private static bool IsNamed(EtcdNameValue setting, Match error)
+    {
+        Group value = error.Groups["value"];
+        bool hasValue = !value.Success || value.Value == setting.Value || value.Value.Contains('\\', StringComparison.Ordinal);
+        return error.Groups["flag"].Value == setting.Name && hasValue;
+    }
+
+    // Go programs quote the value, or the item of a list, that they reject. Without quotes, a value such as "error" would match anything.
+    private static string[] Mentioned(LogLine error, IReadOnlyList<EtcdNameValue> settings)
+    {
+        string text = error.Text.Replace("\\\"", "\"", StringComparison.Ordinal);
+        return [.. settings.Where(setting => HasName(setting) || HasValue(setting)).Select(setting => setting.Name).Distinct()];
+
+        bool HasName(EtcdNameValue setting) => Regex.IsMatch(text, $@"--{Regex.Escape(setting.Name)}(?![\w-])");
+
+        bool HasValue(EtcdNameValue setting) => setting.Value.Split(',').Append(setting.Value)
+            .Any(item => item is not ("" or "true" or "false") && text.Contains($"\"{item}\"", StringComparison.Ordinal));
+    }
+
     // After a stop signal, etcd 3.6 logs the closing of each listener as an error. The lines may go on with the next start.
     private static IEnumerable<LogLine> WithoutShutdownErrors(IEnumerable<LogLine> lines)
     {
@@ -180,6 +208,6 @@ internal static partial class EtcdLog
     private static partial Regex InvalidFlags();
 
     [GeneratedRegex(
-        @"^(flag [a-z ]+: |[Ee]rror: unknown flag: |invalid (boolean )?value ""(?<value>[^""]*)"" for (flag )?)-+(?<flag>[\w.-]+)")]
+        @"^(flag [a-z ]+: |[Ee]rror: unknown flag: |invalid (boolean )?value ""(?<value>.*)"" for (flag )?)-+(?<flag>[\w.-]+)")]
     private static partial Regex NamedFlag();
 }

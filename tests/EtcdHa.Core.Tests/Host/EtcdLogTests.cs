@@ -106,13 +106,20 @@ public sealed class EtcdLogTests
     }
 
     [Theory]
-    [InlineData("flag provided but not defined: -quota-backend-byte", "--quota-backend-byte=")]
-    [InlineData("Error: unknown flag: --typo", "--typo=")]
-    [InlineData("invalid value \"8GB\" for flag -quota-backend-bytes: parse error", "--quota-backend-bytes=8GB")]
-    [InlineData("invalid boolean value \"yes\" for -enable-pprof: parse error", "--enable-pprof=yes")]
-    [InlineData("""{"level":"warn","msg":"failed to verify flags","error":"--election-timeout[100ms] is too short"}""", "")]
-    public void A_rejected_flag_is_found_before_the_usage_text(string line, string flag)
-        => Assert.Equal(flag, EtcdLog.RejectedFlag(Parse([line, "Usage:", "  etcd [flags]"]))?.Flag);
+    [InlineData("flag provided but not defined: -quota-backend-byte", "quota-backend-byte=1", "quota-backend-byte")]
+    [InlineData("Error: unknown flag: --typo", "typo=true", "typo")]
+    [InlineData("invalid value \"8GB\" for flag -quota-backend-bytes: parse error", "quota-backend-bytes=8GB", "quota-backend-bytes")]
+    [InlineData("invalid value \"8GB\" for flag -quota-backend-bytes: parse error", "quota-backend-bytes=0", null)]
+    [InlineData("invalid value \"\\\"7\\\"\" for flag -max-wals: parse error", "max-wals=\"7\"", "max-wals")]
+    [InlineData("invalid boolean value \"yes\" for -enable-pprof: parse error", "enable-pprof=yes", "enable-pprof")]
+    [InlineData("""{"level":"warn","msg":"failed to verify flags","error":"--election-timeout[100ms] is too short"}""", "name=a", "")]
+    [InlineData("panic: unrecognized level: \"“warn”\"", "log-level=“warn”", "log-level")]
+    public void A_rejected_flag_is_found_before_the_usage_text(string line, string setting, string? flag)
+    {
+        string[]? found = EtcdLog.RejectedFlags([.. Parse([line, "Usage:", "  etcd [flags]"])], [new(setting)])?.Flags;
+
+        Assert.Equal(flag, found is null ? null : string.Join(' ', found));
+    }
 
     [Fact]
     public void The_errors_of_a_clean_stop_are_ignored_but_not_those_of_the_next_start()

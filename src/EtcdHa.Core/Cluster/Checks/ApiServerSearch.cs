@@ -101,7 +101,6 @@ internal sealed class ApiServerSearch(HostSession session, string host, int port
         return new(Pod, IsRunning: started is not null, manifest.Length > 0 ? manifest : null, log, PodSymptoms.KubeletLogOf(answer))
         {
             LastLine = records.LastOrDefault(),
-            RejectedFlag = EtcdLog.RejectedFlag(log),
             OutOfMemory = PodSymptoms.OutOfMemoryOf(answer),
         };
     }

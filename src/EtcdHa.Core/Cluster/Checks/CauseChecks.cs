@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Transport.Shell;
@@ -146,6 +147,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
         return new(Member, ruledOut, Symptoms.LastErrors)
         {
             Messages = [.. EtcdLog.LastErrorLines(Symptoms.Log, Symptoms.IsRunning).Select(line => line.Text)],
+            IsRunning = Symptoms.IsRunning,
             HasData = Symptoms.Etcd.DataIds is not null,
             LastExit = IsDown ? Symptoms.LastLine : null,
             Activity = DescribeActivity(),
@@ -200,7 +202,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
     {
         EtcdFindingId.OutOfMemory => Symptoms.OutOfMemory?.Text,
         PodNotStarted => Symptoms.LastPodLine,
-        ManifestInvalid when Symptoms.RejectedFlag?.Flag == "" => Symptoms.LastLine,
+        ManifestInvalid when Symptoms.RejectedFlags is { Flags: [] } => Symptoms.LastLine,
         ImageNotPulled when Pod.HasImage != false => Symptoms.LastPodLine,
         _ => null,
     };
@@ -210,11 +212,24 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
             ?? FindOlderVersion()
             ?? Pod.FindInvalidManifest(isValid: Symptoms.Etcd.NextStart is not null)
             ?? FindWrongListenAddress()
+            ?? FindUnnamedFlag()
             ?? Pod.FindRejectedFlag()
             ?? Pod.FindFailedPull()
             ?? Pod.FindLackOfMemory(Symptoms.Unit?.Name)
             ?? Pod.FindPodError()
             ?? Pod.FindSlowPull();
+
+    // Some errors have neither the flag nor its value, such as "invalid auth options".
+    private PodFault? FindUnnamedFlag()
+    {
+        bool hasUnexplainedError = Symptoms.RejectedFlags is { } logged ? logged.Flags.Length == 0 : Symptoms.HasFatalError;
+        if (!IsDown || !hasUnexplainedError || EtcdPod.Parse(Symptoms.Manifest)?.RejectedSettings.FirstOrDefault() is not { } rejected)
+        {
+            return null;
+        }
+
+        return Pod.DescribeRejectedFlags([rejected.Flag], $"{TerminalText.Line(rejected.Reason)} (etcd's log: {Symptoms.LastErrors})");
+    }
 
     // Such an etcd is healthy for minutes between two restarts, so it need not be down now.
     private PodFault? FindUnreachableProbe(string manifest)

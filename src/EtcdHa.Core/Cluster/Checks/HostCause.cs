@@ -37,6 +37,8 @@ internal sealed record Examination(EtcdMember Member, IReadOnlyList<string> Rule
     /// <summary><see cref="LastErrors"/> without their ages.</summary>
     public IReadOnlyList<string> Messages { get; init; } = [];
 
+    public bool IsRunning { get; init; }
+
     public bool HasData { get; init; }
 }
 

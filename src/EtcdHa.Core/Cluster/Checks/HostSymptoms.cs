@@ -58,7 +58,6 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
                 kubeletLog)
             {
                 LastLine = lines.LastOrDefault(),
-                RejectedFlag = EtcdLog.RejectedFlag(log),
                 OutOfMemory = OutOfMemoryOf(answer),
             };
         }

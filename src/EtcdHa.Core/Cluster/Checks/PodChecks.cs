@@ -200,19 +200,15 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
     }
 
     public PodFault? FindRejectedFlag()
+        => IsDown && symptoms.RejectedFlags is { } rejected ? DescribeRejectedFlags(rejected.Flags, rejected.Error) : null;
+
+    /// <param name="flags">Empty if they are unknown.</param>
+    public PodFault DescribeRejectedFlags(string[] flags, string reason)
     {
-        if (!IsDown || symptoms.RejectedFlag is not { } rejected || symptoms.Manifest is null)
-        {
-            return null;
-        }
-
-        // The log may be from before the manifest was corrected. For flags that conflict, the flag is empty, and so always found.
-        if (!symptoms.Manifest.Contains(rejected.Flag, StringComparison.Ordinal))
-        {
-            return null;
-        }
-
-        return new(ManifestInvalid, $"{Pod} rejects a flag: {rejected.Error}", Correction, $"Correct or remove that flag in {Settings}.");
+        string names = flags.Length == 0 ? "a flag" : string.Join(" or ", flags.Select(flag => $"--{TerminalText.Line(flag)}"));
+        return new(
+            ManifestInvalid, $"{Pod} rejects {names} in {Pod.ManifestPath}: {reason}", Correction,
+            $"Correct or remove that flag in {Settings}.");
     }
 
     public PodFault? FindFailedPull()

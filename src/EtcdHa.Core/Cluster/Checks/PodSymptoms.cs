@@ -1,5 +1,7 @@
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Host.Logs;
@@ -19,8 +21,10 @@ internal partial record PodSymptoms(StaticPodKind Pod, bool IsRunning, string? M
     /// <summary>The last line of the pod's log, with its time.</summary>
     public string? LastLine { get; init; }
 
-    /// <inheritdoc cref="EtcdLog.RejectedFlag"/>
-    public (string Flag, string Error)? RejectedFlag { get; init; }
+    /// <inheritdoc cref="EtcdLog.RejectedFlags"/>
+    public (string[] Flags, string Error)? RejectedFlags => ObservedPod.Read(Manifest ?? "") is { } pod
+        ? EtcdLog.RejectedFlags(Log, [.. pod.Flags, .. ArgumentRules.SettingsIn(pod.Environment)])
+        : null;
 
     /// <summary>The kubelet's line with the last of the <see cref="PodErrors"/>, with its time.</summary>
     public string? LastPodLine => KubeletLog.LastOrDefault(line => NamesPod(line) && KubeletJournal.PodErrors([line]).Any());

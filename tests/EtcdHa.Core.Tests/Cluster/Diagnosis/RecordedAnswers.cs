@@ -52,6 +52,9 @@ internal sealed class RecordedAnswers
         Output = Regex.Replace(answer.Output, $@"(?m)^{key}\|.*\n", value is null ? "" : $"{key}|{value}\n"),
     }));
 
+    public RecordedAnswers Replacing(string old, string replacement)
+        => new(_answers.Select(answer => answer with { Output = answer.Output.Replace(old, replacement, StringComparison.Ordinal) }));
+
     /// <summary>Adds the answer to a search for the API server's image, which follows if no container has logged anything.</summary>
     public RecordedAnswers WithImage() => new([.. _answers, Load("api-server-missing-image").With("image", "sha256:1")._answers[^1]]);
 
