@@ -20,7 +20,8 @@ internal sealed class MemberRecovery(
 
     /// <summary>
     /// Waits until every member that was healthy before a restart is healthy again. A changed manifest also needs a new etcd process. If
-    /// the member does not recover, its old manifest is restored, unless that would endanger the quorum.
+    /// the member does not recover, its old manifest is restored, unless that would endanger the quorum. That happens before the timeout
+    /// if the host shows that etcd cannot run with the new one.
     /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>, <c>ManifestRolledBack</c>.</exception>
     /// <exception cref="EtcdClusterException"><c>MemberListChanged</c>.</exception>
@@ -37,28 +38,29 @@ internal sealed class MemberRecovery(
             await guard.KubeletDelay.ClearAsync(permit.Member, cancellationToken);
         }
 
+        FileItem? oldManifest = OldManifestOf(permit);
+        StartWatch? watch = oldManifest is null ? null : new(topology, hosts, clock) { FollowsChange = true };
         try
         {
             if (permit.RestartsEtcd && (permit.CanBecomeHealthy || permit.Before.IsRunning))
             {
-                await AwaitRestartAsync(permit.Member, permit.Before, permit.AllowedAt, cancellationToken);
+                await AwaitRestartAsync(permit.Member, permit.Before, permit.AllowedAt, watch, cancellationToken);
             }
 
             if (permit.CanBecomeHealthy)
             {
-                ClusterView view = await WaitUntilHealthyAsync(permit.View!, permit.Member, permit.AllowedAt, cancellationToken);
+                ClusterView view =
+                    await WaitUntilHealthyAsync(permit.View!, permit.Member, permit.AllowedAt, cancellationToken, watch: watch);
                 if (permit.RestartsEtcd)
                 {
                     await DataComparison.CheckStartedAsync(health, view, [permit.Member], log.Warning, cancellationToken);
                 }
             }
         }
-        catch (EtcdTimeoutException e) when (permit is
-        { Before.Manifest: { } old, Change: { ChangesContent: true, Item: FileItem { Effect: ItemEffect.RestartsEtcd } manifest } }
-            && permit.View?.IsHealthy(permit.Member) == true)
+        catch (EtcdTimeoutException e) when (oldManifest is not null)
         {
-            if (await CanRollBackAsync(permit, old, cancellationToken)
-                && await RollBackAsync(permit, manifest with { Content = Encoding.UTF8.GetBytes(old) }, cancellationToken))
+            if (await CanRollBackAsync(permit, permit.Before.Manifest!, cancellationToken)
+                && await RollBackAsync(permit, oldManifest, cancellationToken))
             {
                 throw new EtcdTimeoutException(e, EtcdError.ManifestRolledBack, e.Message) { Subject = permit.Member };
             }
@@ -115,7 +117,21 @@ internal sealed class MemberRecovery(
         }
     }
 
-    private async Task AwaitRestartAsync(EtcdMember member, HostEtcd before, long changedAt, CancellationToken cancellationToken)
+    // Null unless the change replaces a manifest with which the member was healthy.
+    private static FileItem? OldManifestOf(DisruptionPermit permit)
+    {
+        if (permit.Before.Manifest is not { } old || permit.View?.IsHealthy(permit.Member) != true)
+        {
+            return null;
+        }
+
+        return permit.Change is { ChangesContent: true, Item: FileItem { Effect: ItemEffect.RestartsEtcd } manifest }
+            ? manifest with { Content = Encoding.UTF8.GetBytes(old) }
+            : null;
+    }
+
+    private async Task AwaitRestartAsync(
+        EtcdMember member, HostEtcd before, long changedAt, StartWatch? watch, CancellationToken cancellationToken)
     {
         Poll poll = _polls.Start(settings.RestartTimeout);
         bool awaitsExit = before.IsRunning;
@@ -127,12 +143,13 @@ internal sealed class MemberRecovery(
                 return;
             }
 
-            if (poll.IsExpired)
+            bool hasFailed = !now.IsRunning && watch is not null && await watch.HasFailedAsync(member, cancellationToken);
+            if (hasFailed || poll.IsExpired)
             {
                 string? cause = await _reasons.ExplainAsync(topology, member, clock.GetElapsedTime(changedAt), cancellationToken);
                 string whyNotStarted = cause ?? "the kubelet did not start etcd";
                 string why = now.IsRunning ? "the kubelet did not restart etcd" : whyNotStarted;
-                throw RestartTimedOut(member, settings.RestartTimeout, why);
+                throw RestartTimedOut(member, hasFailed ? poll.Elapsed : settings.RestartTimeout, why);
             }
 
             if (awaitsExit && !now.IsRunning)
@@ -147,7 +164,7 @@ internal sealed class MemberRecovery(
     }
 
     private EtcdTimeoutException RestartTimedOut(EtcdMember member, TimeSpan limit, string why)
-        => new(EtcdError.MemberRestartTimeout, member.Name, limit.TotalSeconds, why, CommandText.Log(topology, member.Name))
+        => new(EtcdError.MemberRestartTimeout, member.Name, Math.Ceiling(limit.TotalSeconds), why, CommandText.Log(topology, member.Name))
         {
             Subject = member,
         };
@@ -159,7 +176,8 @@ internal sealed class MemberRecovery(
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
     /// <exception cref="EtcdClusterException"><c>MemberListChanged</c>.</exception>
     public async Task<ClusterView> WaitUntilHealthyAsync(
-        ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
+        ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false,
+        StartWatch? watch = null)
     {
         TimeSpan stabilityPeriod = isOldManifest ? TimeSpan.Zero : settings.HealthyPeriod;
         HashSet<string> healthyBefore =
@@ -190,15 +208,17 @@ internal sealed class MemberRecovery(
                 return now;
             }
 
-            if (poll.IsExpired)
+            bool isMissing = missing.Any(m => m.Member?.Name == member.Name);
+            bool hasFailed = isMissing && watch is not null && await watch.HasFailedAsync(member, cancellationToken);
+            if (hasFailed || poll.IsExpired)
             {
                 IEnumerable<EtcdEndpointHealth> rows = missing.Select(m => m.Health).OfType<EtcdEndpointHealth>();
                 string why = missing.Length == 0 ? "the leader keeps changing"
                     : await _reasons.ExplainAsync(topology, rows, cancellationToken, clock.GetElapsedTime(changedAt));
-                throw RestartTimedOut(member, settings.HealthTimeout, why);
+                throw RestartTimedOut(member, hasFailed ? poll.Elapsed : settings.HealthTimeout, why);
             }
 
-            if (missing.Any(m => m.Member?.Name == member.Name))
+            if (isMissing)
             {
                 await guard.KubeletDelay.PollAsync(member, cancellationToken);
             }
@@ -271,7 +291,7 @@ internal sealed class MemberRecovery(
         await session.PlaceAsync(ItemComparer.Compare([manifest], state), state, cancellationToken);
         try
         {
-            await AwaitRestartAsync(permit.Member, failed, changedAt, cancellationToken);
+            await AwaitRestartAsync(permit.Member, failed, changedAt, watch: null, cancellationToken);
             await WaitUntilHealthyAsync(permit.View!, permit.Member, changedAt, cancellationToken, isOldManifest: true);
             return true;
         }

@@ -22,6 +22,9 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
     /// <inheritdoc cref="CauseChecks.IsAddingMember"/>
     public bool IsAddingMember { get; init; }
 
+    /// <summary>Whether the watched member was healthy until its manifest changed. Its peers are then no reason for an exit.</summary>
+    public bool FollowsChange { get; init; }
+
     public bool IsQuorumImpossible => !QuorumRule.IsMajority(topology.Members.Count - _hopeless.Count, topology.Members.Count);
 
     /// <summary>Returns why waiting for a member cannot help; null if it can.</summary>
@@ -45,7 +48,7 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
     public string? ActivityOf(EtcdMember member) => _found.StoppingCauseOf(member)?.Evidence ?? _found.ExaminationOf(member)?.Activity;
 
     /// <summary>Searches the hosts of the unhealthy members, unless the last search was just now.</summary>
-    public async Task PollAsync(IEnumerable<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
+    public Task PollAsync(IEnumerable<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
     {
         EtcdMember[] suspects =
         [
@@ -54,14 +57,14 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
                    && (hosts.IsConnected(row.Member!) || (row.MemberId is null && !_failedAddresses.Contains(row.Member!.Address)))
                select row.Member!,
         ];
-        _hopeless.IntersectWith(suspects.Select(member => member.Name));
-        bool awaitsRepeat = suspects.Any(member => _found.StoppingCauseOf(member) is { IsFinal: true } && !_hopeless.Contains(member.Name));
-        if (suspects.Length > 0 && clock.GetElapsedTime(_searchedAt) >= (awaitsRepeat ? RepeatInterval : Interval))
-        {
-            EtcdMember[] others = [.. topology.Members.Except(suspects).Where(hosts.IsConnected)];
-            var search = new CauseSearch(topology, hosts, clock) { IsAddingMember = IsAddingMember };
-            Add(await search.RunAsync(suspects, others, cancellationToken));
-        }
+        return PollAsync(suspects, [.. topology.Members.Except(suspects).Where(hosts.IsConnected)], cancellationToken);
+    }
+
+    /// <summary>Searches only the member's host, unless the last search was just now, and says whether waiting cannot help.</summary>
+    public async Task<bool> HasFailedAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        await PollAsync(hosts.IsConnected(member) ? [member] : [], others: [], cancellationToken);
+        return _hopeless.Contains(member.Name);
     }
 
     public void Add(FoundCauses found)
@@ -72,9 +75,25 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
         _searchedAt = clock.GetTimestamp();
     }
 
+    private async Task PollAsync(EtcdMember[] suspects, EtcdMember[] others, CancellationToken cancellationToken)
+    {
+        _hopeless.IntersectWith(suspects.Select(member => member.Name));
+        bool awaitsRepeat = suspects.Any(member => _found.StoppingCauseOf(member) is { IsFinal: true } && !_hopeless.Contains(member.Name));
+        if (suspects.Length > 0 && clock.GetElapsedTime(_searchedAt) >= (awaitsRepeat ? RepeatInterval : Interval))
+        {
+            var search = new CauseSearch(topology, hosts, clock) { IsAddingMember = IsAddingMember };
+            Add(await search.RunAsync(suspects, others, cancellationToken));
+        }
+    }
+
     // One sighting is not enough, because a kubelet or an etcd may just be restarting.
     private bool Repeats(EtcdMember member, FoundCauses now)
     {
+        if (FollowsChange && now.ExaminationOf(member) is { IsRunning: true })
+        {
+            return false;
+        }
+
         bool wasHopeless = _hopeless.Contains(member.Name);
         if (now.StoppingCauseOf(member) is { } cause)
         {
@@ -82,9 +101,14 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
                 && (wasHopeless || cause.Occurrence is null || cause.Occurrence != last.Occurrence);
         }
 
+        if (now.ExaminationOf(member) is not { LastExit: { } exit } examined
+            || _found.ExaminationOf(member) is not { LastExit: { } earlier } before)
+        {
+            return false;
+        }
+
         // A member that joins, or that has data, also exits while its peers are not ready.
-        return topology.ClusterId is null && now.ExaminationOf(member) is { HasData: false, LastExit: { } exit } examined
-            && _found.ExaminationOf(member) is { LastExit: { } earlier } before && before.Messages.SequenceEqual(examined.Messages)
-            && (wasHopeless || exit != earlier);
+        bool needsNoPeers = FollowsChange || (topology.ClusterId is null && !examined.HasData);
+        return needsNoPeers && before.Messages.SequenceEqual(examined.Messages) && (wasHopeless || exit != earlier);
     }
 }

@@ -54,9 +54,12 @@ internal sealed class UnhealthyReasons(ClusterHosts hosts)
     private async Task<string?> DescribeAsync(
         EtcdTopology topology, EtcdMember member, FoundCauses found, TimeSpan? maxAge, CancellationToken cancellationToken)
     {
-        string[] causes = [.. found.Causes.Where(c => c.Stops.Contains(member.Name)).Select(c => $"{c.Id} on {c.Member}: {c.Evidence}")];
-        List<string> sentences = [.. causes];
-        string log = await LogAsync(topology, member, cancellationToken, maxAge);
+        HostCause[] causes = [.. found.Causes.Where(c => c.Stops.Contains(member.Name))];
+        List<string> sentences = [.. causes.Select(c => $"{c.Id} on {c.Member}: {c.Evidence}")];
+
+        // The evidence for an invalid manifest already has the line that matters.
+        bool isQuoted = causes.Any(cause => cause.Id == EtcdFindingId.ManifestInvalid);
+        string log = isQuoted ? "" : await LogAsync(topology, member, cancellationToken, maxAge);
         if (log.Length > 0)
         {
             sentences.Add($"etcd's log: {log}");

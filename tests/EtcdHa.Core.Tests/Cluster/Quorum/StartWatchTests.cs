@@ -31,4 +31,21 @@ public sealed class StartWatchTests
         Assert.Equal(ends, watch.FailureOf(Member) is not null);
         Wording.Mentions(watch.CauseOf(Member)!.Message, "no sandbox", "PodNotStarted");
     }
+
+    [Theory]
+    [InlineData(true, "10:01 panic", "panic", true)]
+    [InlineData(true, "10:00 panic", "panic", false)]
+    [InlineData(true, "10:01 closed", "closed", false)]
+    [InlineData(false, "10:01 panic", "panic", false)]
+    public void A_member_with_data_has_failed_only_if_it_exits_twice_in_the_same_way_after_a_change(
+        bool followsChange, string secondExit, string message, bool ends)
+    {
+        var watch = new StartWatch(Topology, hosts: null!, TimeProvider.System) { FollowsChange = followsChange };
+        Examination exited = new(Member, [], "panic") { HasData = true, LastExit = "10:00 panic", Messages = ["panic"] };
+
+        watch.Add(new([], [exited]));
+        watch.Add(new([], [exited with { LastExit = secondExit, Messages = [message] }]));
+
+        Assert.Equal(ends, watch.FailureOf(Member) is not null);
+    }
 }

@@ -83,15 +83,21 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         RequireNoDisruption(observer);
     }
 
-    [LabFact]
-    public async Task A_member_that_fails_to_restart_gets_its_old_manifest_back_and_the_others_are_skipped()
+    // The first error is about a flag, and the second shows only that etcd exits.
+    [LabTheory]
+    [InlineData("log-outputs=/missing/etcd.log", "open sink")]
+    [InlineData("peer-client-cert-file=/etc/kubernetes/pki/etcd/peer.crt", "must both be present")]
+    public async Task A_member_that_fails_to_restart_gets_its_old_manifest_back_and_the_others_are_skipped(string argument, string logged)
     {
         string[] before = [.. Hosts.Select(h => h.Sha256(Manifest))];
-        Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
+        Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue(argument)] });
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        ScriptResult failed = Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging -HealthTimeout 15", ScriptTimeout);
+        // The wait must end long before its timeout, or the script would exceed its own.
+        ScriptResult failed =
+            Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging -HealthTimeout 900", TimeSpan.FromSeconds(100));
 
+        Assert.Equal(2, string.Concat(failed.Errors.Select(e => e.Exception.Message)).Split(logged).Length);
         Assert.Equal(
             ["ManifestRolledBack", "MemberSkipped", "MemberSkipped"],
             failed.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]).Order(StringComparer.Ordinal));
