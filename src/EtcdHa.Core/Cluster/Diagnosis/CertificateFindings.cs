@@ -141,7 +141,8 @@ internal static class CertificateFindings
         const string Name = KubeadmCertificates.ApiServerClientName;
         if (facts.Topology.ManagedBy == EtcdManager.Kubeadm && host.Member is { } node)
         {
-            return facts.Commands.Reissue(node, [Name]);
+            string task = $"Have the etcd CA issue {Name} again, and put it on {node}. Then restart the API server.";
+            return facts.Commands.Reissue(node, [Name]).OrElse(Proposals.Manual(Effect.ReplacesKeys, task));
         }
 
         if (facts.Topology.ManagedBy != EtcdManager.EtcdHa)
@@ -243,6 +244,12 @@ internal static class CertificateFindings
         };
         EtcdFindingSeverity severity = PreventsConnection(state) ? Critical : Warning;
         string evidence = $"the API server's {certificate.Path} is {state}: {problem}";
+
+        // A new certificate would outlive the CA too, and the CA's expiry gets its own finding in time.
+        if (state == EtcdCertificateState.CaExpiresFirst)
+        {
+            return new Finding(id, Info, host.Host, evidence);
+        }
 
         // Only a CA rotation helps then, which the finding about the members' CA advises.
         bool needsNewCertificate =

@@ -364,8 +364,10 @@ internal sealed class Proposals(ClusterFacts facts)
     public Proposal Reissue(EtcdMember member, IReadOnlyList<string> names)
     {
         string description = $"Issue {string.Join(" and ", names)} again. etcd/ca.crt and etcd/ca.key must be the cluster's.";
-        return Shell(description, [member], new KubeadmInstructions(facts).Reissue(member, names))
+        Proposal reissue = Shell(description, [member], new KubeadmInstructions(facts).Reissue(member, names))
             .When(Topology.ManagedBy == EtcdManager.Kubeadm);
+        bool lacksKey = facts.HostOf(member) is { AppliedSettings.HasCaKey: false };
+        return lacksKey ? reissue.Blocked($"kubeadm needs etcd/ca.key on {member}") : reissue;
     }
 
     public static Proposal ReplaceCa(EtcdMember member)

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Safety;
@@ -11,6 +12,9 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal abstract record MembershipRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
     : ChangeRequest(Operation, Targets)
 {
+    // These releases add a member if the connected voters are a quorum of the larger cluster. Earlier ones need every voter.
+    private static readonly EtcdVersionSpan AddsWithQuorum = EtcdVersionSpan.Of("3.5.30 3.6.11", null);
+
     public override FactParts Needs => FactParts.Quorum;
 
     /// <exception cref="EtcdTopologyException"><c>SingleMemberRequired</c>.</exception>
@@ -49,12 +53,24 @@ internal abstract record MembershipRequest(ClusterOperation Operation, IReadOnly
     protected EtcdClusterException? DataLossRefusal(ClusterFacts facts, EtcdMember leaving)
         => !MayLoseData && facts.HasDisputedData(leaving) ? new(EtcdError.MemberDataDisputed, leaving.Name) { Subject = leaving } : null;
 
-    // etcd adds a member only while every voter is connected (server/etcdserver: mayAddMember).
-    /// <summary>A learner that is already healthy only needs its promotion.</summary>
-    protected static string? WhyNotJoin(ClusterFacts facts, EtcdMember before, EtcdMember after)
-        => facts.AreOthersHealthy(before) || MemberListRule.Find(facts.Quorum, after) is { IsLearner: true, Health.Healthy: true }
-            ? null
-            : "etcd adds no member while another voter is down";
+    /// <summary>Returns why etcd would not add a member now, after removing any entry that it has (etcdserver: mayAddMember).</summary>
+    protected static string? WhyNotAdd(ClusterFacts facts, EtcdMember member)
+    {
+        if (facts.AreOthersHealthy(member))
+        {
+            return null;
+        }
+
+        EtcdQuorumMember[] voters = [.. facts.Quorum.Members.Where(m => !m.IsLearner && m.Member?.Name != member.Name)];
+        EtcdQuorumMember[] healthy = [.. voters.Where(m => m.ServingState == EtcdServingState.Serving)];
+        bool needsOnlyQuorum = healthy.All(m => EtcdImage.VersionOf(m.Health?.Version ?? "") is { } etcd && AddsWithQuorum.Includes(etcd));
+        if (!needsOnlyQuorum)
+        {
+            return "etcd adds no member while another voter is down";
+        }
+
+        return QuorumRule.IsMajority(healthy.Length, voters.Length + 1) ? null : "too few voters are healthy for etcd to add a member";
+    }
 }
 
 internal sealed record AddMemberRequest(IReadOnlyList<EtcdMember> Targets, EtcdMember Added)
@@ -89,12 +105,14 @@ internal sealed record AddMemberRequest(IReadOnlyList<EtcdMember> Targets, EtcdM
             return forcing;
         }
 
-        return QuorumRefusal(facts, new(EtcdQuorumAction.Add, []))
+        return RestartRule.SettingRefusal(Added, EtcdManifest.Write(facts.Topology, Added), found: null)
+            ?? QuorumRefusal(facts, new(EtcdQuorumAction.Add, []))
             ?? forcing
             ?? DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: false);
     }
 
-    public override string? WhyNotReady(ClusterFacts facts) => MissingLocks(facts) ?? WhyNotJoin(facts, Added, Added);
+    public override string? WhyNotReady(ClusterFacts facts)
+        => MissingLocks(facts) ?? (MemberListRule.Find(facts.Quorum, Added) is null ? WhyNotAdd(facts, Added) : null);
 }
 
 internal sealed record RemoveMemberRequest(EtcdMember Member) : MembershipRequest(ClusterOperation.RemoveMember, [Member])
@@ -250,8 +268,11 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
 
     public override string? WhyNotReady(ClusterFacts facts) => MissingLocks(facts)
         ?? (ChangesHost ? null : MissingTargets(facts) ?? WrongName(facts))
-        ?? WhyNotJoin(facts, Member, Repaired)
+        ?? (NeedsOnlyPromotion(facts) ? null : WhyNotAdd(facts, Member))
         ?? (MemberListRule.Find(facts.Quorum, Member) is null ? null : Unsafe(facts, Removal));
+
+    private bool NeedsOnlyPromotion(ClusterFacts facts)
+        => MemberListRule.Find(facts.Quorum, Repaired) is { IsLearner: true, Health.Healthy: true };
 
     // The member then gets the majority's data, whichever member sends it.
     private bool IsOnlyDissenter(ClusterFacts facts)
