@@ -492,7 +492,7 @@ public sealed class TopologyRulesTests
     public void A_metrics_URL_that_stops_etcd_from_starting_causes_a_warning(string url)
         => Assert.Contains(
             Accepted(t => t with { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381," + url)] }),
-            w => w.Contains($"'{url}'", StringComparison.Ordinal));
+            w => w.Contains($",{url} must be", StringComparison.Ordinal));
 
     [Theory]
     [InlineData("PortDuplicate", "listen-metrics-urls", "http://10.0.0.6:2379")]
