@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
+using EtcdHa.Core.Documents.Pki;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -34,6 +35,82 @@ internal static class DriftFindings
         ];
     }
 
+    /// <summary>Finds the members that are down, and share no CA with the others. Each host alone can look valid.</summary>
+    public static IEnumerable<Finding> FindMembersWithOtherCa(ClusterFacts facts)
+    {
+        EtcdMember[] members = [.. HostsWithOtherCa(facts).Select(host => host.Member)];
+        if (members.Length == 0)
+        {
+            yield break;
+        }
+
+        HostFacts usual = HostWithUsualCa(facts)!;
+        string path = members[0].PathOf(facts.Topology, KubeadmCertificates.CaCertificateFile);
+        yield return new Finding(
+            HostsDiffer, facts.HasQuorum ? Warning : Critical, null,
+            $"{path} is another CA than on {usual.Member}, so the members reject each other's certificates",
+            StepsToReplaceCa(facts, members, usual))
+        {
+            Members = [.. members.Select(member => member.Name)],
+            Stops = [.. members.Where(member => StartVerdict.HasUsableData(facts, member)).Select(member => member.Name)],
+            Runbook = Runbooks.For(PeerCertificateRejected, facts.Topology),
+        };
+    }
+
+    private static Proposal[] StepsToReplaceCa(ClusterFacts facts, EtcdMember[] members, HostFacts usual)
+    {
+        string names = Proposals.Names(members);
+        bool isStaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa && facts.TrustsStagedCa(usual) == true;
+        if (!isStaged || !(facts.Staged.HasCaKey || usual.AppliedSettings.HasCaKey))
+        {
+            string task = $"Have the CA of {usual.Member} issue the certificates of {names}. Put them and that CA's certificate on each "
+                + "of those hosts, and restart etcd there.";
+            return [Proposals.Manual(Effect.ReplacesKeys | Effect.ConnectsMembers, task, members)];
+        }
+
+        Proposal issue = new Proposal($"Issue certificates for {names} from the CA of {usual.Member}.", "New-EtcdCertificateSet")
+            .With("Member", members.Select(member => member.Name).ToArray()).With("Reissue", true);
+        if (!facts.Staged.HasCaKey)
+        {
+            return [facts.Commands.DownloadCaKey().Preparing(issue), issue.Blocked("the staging folder lacks the CA key")];
+        }
+
+        // etcd reads its CA only when it starts. Only with every host in sight is it certain that these members have no quorum.
+        Proposal stop = Proposals.OnMembers($"Stop etcd on {names}.", "Stop-EtcdMember", new StopRequest(members));
+        if (!facts.HasQuorum && HostsWithPeerCa(facts).Count() == facts.Topology.Members.Count)
+        {
+            // The command would first wait two minutes for members that never answer.
+            stop = stop.AllowingQuorumLoss().With("HealthTimeout", "10s");
+        }
+
+        Proposal copy = Proposals.OnMembers(
+            $"Replace the CA and the certificates on {names}.", "Copy-EtcdMemberFiles", new(ClusterOperation.ReplaceFiles, members));
+        return [issue, stop, copy.With("ReplaceCa", true), facts.Commands.Start(members)];
+    }
+
+    private static HostFacts[] HostsWithOtherCa(ClusterFacts facts)
+    {
+        if (HasUnfinishedOperation(facts) || HostWithUsualCa(facts)?.Ca is not { } usual)
+        {
+            return [];
+        }
+
+        return [.. HostsWithPeerCa(facts).Where(host => !facts.IsHealthy(host.Member) && !host.Ca!.Overlaps(usual))];
+    }
+
+    // A majority with one CA may have a quorum that the workstation cannot see, so it outranks the staging folder.
+    private static HostFacts? HostWithUsualCa(ClusterFacts facts)
+    {
+        HostFacts[] hosts = [.. HostsWithPeerCa(facts)];
+        return hosts.MaxBy(host => (facts.IsHealthy(host.Member), MayHaveQuorum(host), facts.TrustsStagedCa(host) == true));
+
+        bool MayHaveQuorum(HostFacts host)
+            => facts.Topology.Members.Count - hosts.Count(other => !other.Ca!.Overlaps(host.Ca!)) >= facts.Majority;
+    }
+
+    private static IEnumerable<HostFacts> HostsWithPeerCa(ClusterFacts facts)
+        => facts.Members.Where(host => host.Ca?.Document is not null && !host.Member.HasSeparatePeerCa(facts.Topology));
+
     private static bool HasUnfinishedOperation(ClusterFacts facts)
     {
         bool isRotatingCa = facts.Staged.IsRotatingCa || UnfinishedRule.RecordedRotation(facts) is not null;
@@ -45,13 +122,10 @@ internal static class DriftFindings
     private static bool IsTopologyOutdated(ClusterFacts facts)
         => facts.StagingError is not null || facts.IsOtherCluster || FreshnessRule.IdentityDifferences(facts).Any();
 
-    // A member that is down because of its CA or its image already has a finding.
-    private static IEnumerable<HostFacts> HealthyHosts(ClusterFacts facts) => facts.Members.Where(host => facts.IsHealthy(host.Member));
-
     private static IEnumerable<Finding> FindDifferingCas(ClusterFacts facts)
     {
         Proposal list = Proposals.Inspect("List the certificates, and find the host with the wrong CA.", "Get-EtcdCertificate");
-        return CompareHosts(facts, "the CA", HealthyHosts(facts), CaFingerprintsOf, list);
+        return CompareHosts(facts, "the CA", facts.Members.Except(HostsWithOtherCa(facts)), CaFingerprintsOf, list);
     }
 
     private static string? CaFingerprintsOf(HostFacts host)
@@ -59,7 +133,7 @@ internal static class DriftFindings
 
     private static IEnumerable<Finding> FindDifferingImages(ClusterFacts facts)
     {
-        HostFacts[] hosts = [.. HealthyHosts(facts).Where(host => host.Image is not null)];
+        HostFacts[] hosts = [.. facts.Members.Where(host => host.Image is not null)];
         if (facts.Claim(hosts, host => host.Image) is not { } usual)
         {
             yield break;
