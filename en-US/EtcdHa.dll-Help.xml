@@ -573,6 +573,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet downloads a snapshot from the leader, or from the member that you specify with -Member. If the download fails, the cmdlet tries another member. The cmdlet verifies the whole snapshot file. It also compares the hash of the snapshot's data with the hash that the members compute for the same revision. Nothing on the hosts is changed.</maml:para>
+      <maml:para>If the best snapshot is damaged or differs from the members' data, the cmdlet keeps it and writes a non-terminating error.</maml:para>
       <maml:para>Without -Compression, the snapshot file has the same format as a file from "etcdctl snapshot save". You can therefore also restore it with etcdctl or etcdutl.</maml:para>
       <maml:para>A backup consists of the snapshot file NAME.db and a folder NAME.cluster next to that file. The folder contains the topology, the CA certificate, each member's static pod manifest, the names and digests of the container images, and the member list. A backup is written completely or not at all. If a file cannot be read from the hosts, the cmdlet warns, IsComplete is False, and MissingFiles lists the file. The backup of an etcd that runs under systemd has no manifests.</maml:para>
       <maml:para>The NAME.cluster folder contains no private key. Store the CA key and any Kubernetes EncryptionConfiguration separately and securely.</maml:para>
@@ -599,7 +600,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten. A missing folder is created, with a .gitignore file that keeps the backups out of git.</maml:para>
+            <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten. A missing folder is created. A line in the .gitignore beside the backup keeps it out of git.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -762,7 +763,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten. A missing folder is created, with a .gitignore file that keeps the backups out of git.</maml:para>
+            <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten. A missing folder is created. A line in the .gitignore beside the backup keeps it out of git.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -949,7 +950,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten. A missing folder is created, with a .gitignore file that keeps the backups out of git.</maml:para>
+          <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten. A missing folder is created. A line in the .gitignore beside the backup keeps it out of git.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -3320,6 +3321,7 @@
     </command:details>
     <maml:description>
       <maml:para>The hosts create scheduled backups after you run Register-EtcdBackupSchedule. The cmdlet verifies each downloaded snapshot. If the members still have the snapshot's etcd revision, the cmdlet also checks that their data at that revision has the same hash as the snapshot's data. The current configuration of the hosts is saved next to the snapshot.</maml:para>
+      <maml:para>A backup that fails these checks is kept. The cmdlet then looks for an older one, and writes a non-terminating error.</maml:para>
       <maml:para>A downloaded backup has the same format as a backup from Backup-EtcdCluster. You can use it with Get-EtcdBackup, Remove-EtcdBackup and Protect-EtcdSnapshot.</maml:para>
       <maml:para>etcd does not need to be running, so you can use this cmdlet to get the data of a stopped cluster. If a backup is already in the destination folder, the cmdlet returns that backup without downloading it again. Nothing on the hosts is changed.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
@@ -3342,7 +3344,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The folder for the backups. A missing folder is created, with a .gitignore file that keeps it out of git.</maml:para>
+            <maml:para>The folder for the backups. A missing folder is created. A line in its .gitignore keeps the backups out of git.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -3499,7 +3501,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The folder for the backups. A missing folder is created, with a .gitignore file that keeps it out of git.</maml:para>
+            <maml:para>The folder for the backups. A missing folder is created. A line in its .gitignore keeps the backups out of git.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -3680,7 +3682,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The folder for the backups. A missing folder is created, with a .gitignore file that keeps it out of git.</maml:para>
+          <maml:para>The folder for the backups. A missing folder is created. A line in its .gitignore keeps the backups out of git.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -11528,9 +11530,9 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Re-create a lost staging folder ----------</maml:title>
-        <dev:code>Import-EtcdCluster ./etcd.yaml -StagingPath ./found-again -IncludeCaKey</dev:code>
+        <dev:code>Import-EtcdCluster ./etcd.yaml -StagingPath ./found-again</dev:code>
         <dev:remarks>
-          <maml:para>Rebuilds the staging folder from the hosts, except for the members' private keys.</maml:para>
+          <maml:para>Rebuilds the staging folder from the hosts, except for the private keys.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -11538,7 +11540,7 @@
         <maml:title>---------- Example 3: Refresh a stale topology file and staging folder ----------</maml:title>
         <dev:code>Import-EtcdCluster ./etcd.yaml -Refresh</dev:code>
         <dev:remarks>
-          <maml:para>Updates etcd.yaml and the etcd-staging folder in the same directory. After a CA rotation, add -IncludeCaKey to copy the new CA key.</maml:para>
+          <maml:para>Updates etcd.yaml and the etcd-staging folder in the same directory.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -12239,7 +12241,7 @@
       <maml:para>The cmdlet pulls the etcd image that the static pod manifest specifies. The tool that pulls the image depends on the container runtime. For containerd, the cmdlet uses crictl, or ctr with the namespace k8s.io if crictl is missing. For CRI-O, it uses crictl, or podman if crictl is missing. For Docker Engine, it uses docker. A host that already has both images is not changed.</maml:para>
       <maml:para>ctr uses the registry mirrors and certificates from containerd's config_path. However, ctr does not use containerd's registry credentials, containerd's proxy, or the deprecated setting registry.mirrors. If a host needs any of these three settings, install crictl on that host.</maml:para>
       <maml:para>No static pod can start without the sandbox image. The container runtime's configuration determines which sandbox image is used; kubeadm does not. The cmdlet's output lists the pull of the sandbox image as a separate step.</maml:para>
-      <maml:para>If the registry is unreachable, this cmdlet reports a clear error immediately. If you leave the pull to the kubelet, you only notice later that the etcd pod does not start.</maml:para>
+      <maml:para>If the registry is unreachable, this cmdlet reports a clear error immediately. If you leave the first pull to the kubelet, you only notice later that the etcd pod does not start.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -13950,6 +13952,17 @@
           <dev:defaultValue>4m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowMissingEncryptionKey</maml:name>
+          <maml:description>
+            <maml:para>Restarts an API server even if its EncryptionConfiguration has lost a key that values in etcd need. Those values become unreadable.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CatchUpTimeout</maml:name>
           <maml:description>
             <maml:para>How long to wait for each new member to receive the cluster's data. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
@@ -14116,6 +14129,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>4m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowMissingEncryptionKey</maml:name>
+          <maml:description>
+            <maml:para>Restarts an API server even if its EncryptionConfiguration has lost a key that values in etcd need. Those values become unreadable.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -14285,6 +14309,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>4m</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowMissingEncryptionKey</maml:name>
+        <maml:description>
+          <maml:para>Restarts an API server even if its EncryptionConfiguration has lost a key that values in etcd need. Those values become unreadable.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CatchUpTimeout</maml:name>
@@ -20331,8 +20367,10 @@
     <maml:description>
       <maml:para>Scheduled backups do not need the workstation. Once per backup interval, the leader's host saves a snapshot and verifies it. That host then writes the time of the backup to the etcd key /etcdha/last-backup. The other hosts take a backup only if the current leader has not recorded a backup within the interval, or if there is no leader.</maml:para>
       <maml:para>Each host runs etcdctl from the etcd container, with a client certificate that is already on the host. A backup that would fill the disk is skipped.</maml:para>
+      <maml:para>A new schedule also keeps one backup for each of the last 7 days. A host deletes these daily backups, oldest first, if its disk lacks the room for a new backup or for etcd's quota.</maml:para>
       <maml:para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so specify -CopyCommand, or download the backups regularly with Copy-EtcdBackup.</maml:para>
       <maml:para>With -CopyCommand, the host copies each backup to other storage, together with the topology and the CA certificate. Before the cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays on the host, and the next run retries the copy. Get-EtcdBackupSchedule and Get-EtcdCluster report the failure. To retry the copy immediately, run this cmdlet again.</maml:para>
+      <maml:para>A new copy command needs -EncryptionCertificatePath. To copy every Secret without encryption, specify an empty string.</maml:para>
       <maml:para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at once. The cmdlet also starts a backup if the last attempt has failed, or if no recent backup exists.</maml:para>
       <maml:para>The schedule is saved in the topology file and in the staging folder. Hosts that you later add, replace or restore also get the backup timer. Compare-EtcdCluster and Get-EtcdCluster check the backup timer. If you specify no schedule parameters, the cmdlet applies the saved schedule.</maml:para>
       <maml:para>The cmdlet refuses if the hosts' schedule was changed from another workstation. It stops the copies or their encryption only if you specify an empty string for -CopyCommand or -EncryptionCertificatePath.</maml:para>
@@ -20388,7 +20426,7 @@
             <maml:name>Int32</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>from the topology, or 0</dev:defaultValue>
+          <dev:defaultValue>from the topology, or 7 in a new schedule</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeepWeekly</maml:name>
@@ -20453,7 +20491,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>EncryptionCertificatePath</maml:name>
           <maml:description>
-            <maml:para>The path of a certificate with an RSA key (PEM, DER or .p7b). The hosts encrypt each snapshot for this certificate before they copy the snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.</maml:para>
+            <maml:para>The path of a certificate with an RSA key (PEM, DER or .p7b). The hosts encrypt each snapshot for this certificate before they copy the snapshot. The certificate is saved in the topology. To copy without encryption, specify an empty string.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -20629,7 +20667,7 @@
           <maml:name>Int32</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>from the topology, or 0</dev:defaultValue>
+        <dev:defaultValue>from the topology, or 7 in a new schedule</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeepWeekly</maml:name>
@@ -20694,7 +20732,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>EncryptionCertificatePath</maml:name>
         <maml:description>
-          <maml:para>The path of a certificate with an RSA key (PEM, DER or .p7b). The hosts encrypt each snapshot for this certificate before they copy the snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.</maml:para>
+          <maml:para>The path of a certificate with an RSA key (PEM, DER or .p7b). The hosts encrypt each snapshot for this certificate before they copy the snapshot. The certificate is saved in the topology. To copy without encryption, specify an empty string.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -20871,7 +20909,7 @@
         <maml:title>---------- Example 2: Back up every hour and keep one day of backups ----------</maml:title>
         <dev:code>Register-EtcdBackupSchedule ./etcd.yaml -Interval 1h -KeepLast 24</dev:code>
         <dev:remarks>
-          <maml:para>Each host keeps up to 24 backups.</maml:para>
+          <maml:para>Each host keeps its last 24 backups, and the daily ones.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -21204,6 +21242,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cluster size decreases by one. If the member is the leader, the leadership is first transferred to another member. The cmdlet refuses the removal if too few healthy members would remain. While etcd has a Corrupt alarm, the cmdlet also refuses to remove a healthy member that has the same data as the majority of the members.</maml:para>
+      <maml:para>The cmdlet refuses to remove a healthy member that is the last working endpoint of an API server in the topology's controlPlane. Run Update-EtcdExternalConfig first.</maml:para>
       <maml:para>On the member's host, the cmdlet moves the etcd manifest out of the manifest folder and waits for etcd to exit. It then renames the certificates, the kubelet files and the etcd data. Nothing is deleted. If the host is unreachable, the cmdlet reports that it could not uninstall the member. In that case, do not bring the host back online with its old etcd installation.</maml:para>
       <maml:para>A healthy member is stopped before it is removed from etcd's member list, so that it can finish its pending requests. If stopping the member would break the quorum, as in a cluster of two, the cmdlet writes a warning and removes the member while it is still running. If the command is interrupted after the stop but before the removal, run the command again to finish the removal. To keep the member instead, run Start-EtcdMember.</maml:para>
       <maml:para>If the member's host stores the CA key, the cmdlet sets the topology's caKeyHost field to none. In that case, the staging folder must have a copy of the CA key, or the cmdlet refuses the removal.</maml:para>
@@ -21809,10 +21848,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>By default, the cmdlet removes the members' private keys and the CA key. It keeps the certificates and configurations, so that Test-EtcdMemberFiles can still compare them with the files on the hosts.</maml:para>
-      <maml:para>The CA key cannot be re-created, and you need it to renew certificates. Either use -KeepCaKey, or make sure that a copy of the CA key exists on the first member's host or in secure storage.</maml:para>
-      <maml:para>Repairs, upgrades and CA rotations save etcd snapshots in the staging folder as a precaution. The cmdlet always removes these snapshots, because they hold every secret of the cluster. To keep a snapshot, move it out of the folder first.</maml:para>
-      <maml:para>With -All, the cmdlet also removes the configurations, the certificates and the staging folder's copy of the topology. Files that EtcdHa did not write are kept.</maml:para>
+      <maml:para>The cmdlet removes the members' private keys. It keeps the certificates and configurations, so that Test-EtcdMemberFiles can still compare them with the files on the hosts.</maml:para>
+      <maml:para>The cmdlet removes a CA key if you have imported that key, for example with Import-EtcdCertificateAuthority, or if the topology's caKeyHost has the key. It checks that host over SSH. Any other CA key is kept with a warning, and so are the keys of an unfinished CA rotation.</maml:para>
+      <maml:para>Repairs, upgrades, rollbacks and CA rotations save etcd snapshots in the staging folder. The cmdlet keeps the latest one with a warning, because that snapshot undoes the last change. It removes the older ones, because they hold every secret of the cluster.</maml:para>
+      <maml:para>With -All, the cmdlet also removes the configurations, the certificates and the staging folder's copy of the topology. It refuses if it would have to keep a CA key or a snapshot. Files that EtcdHa did not write are kept.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -21839,6 +21878,64 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowCaKeyLoss</maml:name>
+          <maml:description>
+            <maml:para>Also removes a CA key that has no known other copy. Without that key, you cannot renew certificates or finish a CA rotation.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowSnapshotLoss</maml:name>
+          <maml:description>
+            <maml:para>Also removes the latest safety snapshot, which undoes the last repair, upgrade or rollback.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They are used to check that the topology's caKeyHost has the CA key.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>PassThru</maml:name>
@@ -21898,6 +21995,64 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowCaKeyLoss</maml:name>
+          <maml:description>
+            <maml:para>Also removes a CA key that has no known other copy. Without that key, you cannot renew certificates or finish a CA rotation.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowSnapshotLoss</maml:name>
+          <maml:description>
+            <maml:para>Also removes the latest safety snapshot, which undoes the last repair, upgrade or rollback.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They are used to check that the topology's caKeyHost has the CA key.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>PassThru</maml:name>
@@ -21972,6 +22127,66 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowCaKeyLoss</maml:name>
+        <maml:description>
+          <maml:para>Also removes a CA key that has no known other copy. Without that key, you cannot renew certificates or finish a CA rotation.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowSnapshotLoss</maml:name>
+        <maml:description>
+          <maml:para>Also removes the latest safety snapshot, which undoes the last repair, upgrade or rollback.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Credential</maml:name>
+        <maml:description>
+          <maml:para>The SSH user name and password. They are used to check that the topology's caKeyHost has the CA key.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+        <dev:type>
+          <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>PassThru</maml:name>
         <maml:description>
           <maml:para>Returns the path of every removed file.</maml:para>
@@ -22040,10 +22255,10 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Remove all private keys ----------</maml:title>
+        <maml:title>---------- Example 2: Remove the secrets that you can get back ----------</maml:title>
         <dev:code>Remove-EtcdStaging ./etcd-staging</dev:code>
         <dev:remarks>
-          <maml:para>Prompts for confirmation, then removes all private keys.</maml:para>
+          <maml:para>Prompts for confirmation, then removes the members' keys, and the CA key if it has another copy.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -22052,6 +22267,14 @@
         <dev:code>Remove-EtcdStaging ./etcd-staging -KeepCaKey -Confirm:$false</dev:code>
         <dev:remarks>
           <maml:para>Removes the members' keys without a prompt.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 4: Delete the folder of a cluster that no longer exists ----------</maml:title>
+        <dev:code>Remove-EtcdStaging ./etcd-staging -All -AllowCaKeyLoss -AllowSnapshotLoss</dev:code>
+        <dev:remarks>
+          <maml:para>Also removes the only copy of the CA key, and the latest snapshot.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -23639,7 +23862,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Rollback</maml:name>
           <maml:description>
-            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. At its end, it prints the commands that undo the rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23755,7 +23978,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowMissingEncryptionKey</maml:name>
           <maml:description>
-            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
+            <maml:para>Continues even if the source has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23945,7 +24168,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Rollback</maml:name>
           <maml:description>
-            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. At its end, it prints the commands that undo the rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24049,7 +24272,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowMissingEncryptionKey</maml:name>
           <maml:description>
-            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
+            <maml:para>Continues even if the source has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24251,7 +24474,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Rollback</maml:name>
         <maml:description>
-          <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
+          <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. At its end, it prints the commands that undo the rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24371,7 +24594,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowMissingEncryptionKey</maml:name>
         <maml:description>
-          <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
+          <maml:para>Continues even if the source has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -25252,6 +25475,7 @@
       <maml:para>For -Address, the host must have both addresses, and the member must still respond at the old one. Otherwise, the cmdlet refuses and changes nothing. If the old address is already gone, use Repair-EtcdMember -Address, even for the same host.</maml:para>
       <maml:para>The host can still connect to the other members from the old address, so the cmdlet adds that address to the member's peerCertSANs. After you have removed the address from the host, delete it from the topology and run Install-EtcdCluster.</maml:para>
       <maml:para>The cmdlet refuses to continue if the cluster would lose its quorum while the member restarts. If the cmdlet is interrupted, run it again. To move a member to a different host, use Repair-EtcdMember -Address.</maml:para>
+      <maml:para>The cmdlet also refuses if the old address is the last working endpoint of an API server in the topology's controlPlane. Run Update-EtcdExternalConfig first.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
@@ -25296,7 +25520,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Restarts the member even if the cluster loses its quorum during the restart. A single-member cluster always loses its quorum during a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
+            <maml:para>Restarts the member even if the cluster loses its quorum during the restart. A single-member cluster always loses its quorum during a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear. The switch also lets an API server lose its last working endpoint, until you run Update-EtcdExternalConfig.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -25481,7 +25705,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Restarts the member even if the cluster loses its quorum during the restart. A single-member cluster always loses its quorum during a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
+            <maml:para>Restarts the member even if the cluster loses its quorum during the restart. A single-member cluster always loses its quorum during a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear. The switch also lets an API server lose its last working endpoint, until you run Update-EtcdExternalConfig.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -25678,7 +25902,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Restarts the member even if the cluster loses its quorum during the restart. A single-member cluster always loses its quorum during a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
+          <maml:para>Restarts the member even if the cluster loses its quorum during the restart. A single-member cluster always loses its quorum during a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear. The switch also lets an API server lose its last working endpoint, until you run Update-EtcdExternalConfig.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -26689,13 +26913,13 @@
       <maml:para>By default, the cmdlet authenticates with the healthcheck-client certificate in the staging folder. To use the API server's client certificate instead, specify -Client ApiServer. You can also specify your own certificate files. If the staging folder is missing or has no keys, the cmdlet reads a client certificate from a member's host over SSH, and keeps its key only in memory.</maml:para>
       <maml:para>If the members that respond have different cluster IDs or different data, all of them count as unhealthy. The cmdlet compares hashes at one revision, so a member that is only catching up is not reported. Databases above 16 MB are hashed only if a member's revision stays behind; Get-EtcdCluster always hashes them. Members with different etcd versions are not compared.</maml:para>
       <maml:para>The cmdlet connects directly. If a member does not answer that way, it uses an SSH tunnel to the member's host, and the From property names that host. Behind a jump host, the tunnel comes first. Use -From to test the connections from one host, such as a control plane host, to every member. No tunnel opens a listening port on the workstation.</maml:para>
-      <maml:para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs differ, the cmdlet writes a warning, which alone does not make the endpoint unhealthy. The likely causes are that the member has data from an older cluster, or that members were removed after the cluster was created.</maml:para>
+      <maml:para>A member whose cluster ID is not the topology's clusterId is unhealthy. Without that field, the cmdlet compares the ID with the one that Get-EtcdMemberIdentity computes, and only warns. The likely causes are that the member has data from an older cluster, or that members were removed after the cluster was created.</maml:para>
       <maml:para>A member reports its member ID and cluster ID only while its cluster has a leader. For example, a single member that is left over from an older, larger cluster cannot elect a leader, so its row shows neither ID.</maml:para>
       <maml:para>A learner is a non-voting member that is still copying the cluster's data. A learner counts as healthy while it follows a leader. The Role column shows how far the learner has caught up.</maml:para>
       <maml:para>The cmdlet also warns if a server certificate expires within 30 days. The CertificateNotAfter property of each row has the expiry date.</maml:para>
       <maml:para>If an earlier cmdlet in the pipeline has failed for a member, that member gets an unhealthy row, and -Quiet returns $false. If you select only some members, a warning and the UncheckedMembers property name the others.</maml:para>
       <maml:para>While -Wait waits for a member that does not respond, the cmdlet watches the kubelet and etcd on its host over SSH. It stops early if etcd rejects a flag, the image cannot be pulled, a port is in use, or the kubelet of a new member is not running. It also stops if a member is stopped or not installed, too few members are left for a quorum, an alarm is active, a certificate is rejected, or a member belongs to another cluster.</maml:para>
-      <maml:para>The first time that the cmdlet finds a new cluster with a quorum, it saves clusterId and clusterUid in the topology file and in the staging folder, and shows the next steps. It changes nothing else.</maml:para>
+      <maml:para>The first time that the cmdlet finds a new cluster with a quorum, it saves clusterId and clusterUid in the topology file and in the staging folder, and shows the next steps. Later, it saves the cluster's revision in the staging folder. It changes no host.</maml:para>
       <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
@@ -30457,6 +30681,18 @@
           </dev:type>
           <dev:defaultValue>90s</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster. It is required while an API server uses the cluster. If the topology has no name, specify the member names, separated by commas.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>none</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
@@ -30611,6 +30847,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>90s</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterName</maml:name>
+        <maml:description>
+          <maml:para>The name of the cluster. It is required while an API server uses the cluster. If the topology has no name, specify the member names, separated by commas.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -31710,8 +31958,8 @@
       <maml:para>After renewing a member, the cmdlet verifies that the member presents its new certificate and accepts the new client certificate. The cmdlet also verifies that all previously healthy members are still healthy. If the verification fails, the member gets its old certificates and keys back, unless they had expired or were not served. The remaining members are not changed.</maml:para>
       <maml:para>Renewal also works if all certificates have expired or certificate files are missing. To resume an interrupted renewal, run the command again.</maml:para>
       <maml:para>The cmdlet inspects every host before it changes anything. It refuses a host whose etcd does not trust the CA in the staging folder. It also refuses a host that connects to other members from an IP address that the host's new peer certificate would not list.</maml:para>
-      <maml:para>If an external CA signs your certificates (see New-EtcdCertificateRequest), run the cmdlet twice. The first run creates new keys and certificate signing requests, and does not change the hosts. Have the requests signed, and import the certificates with Import-EtcdCertificate. The second run copies the certificates to the hosts.</maml:para>
-      <maml:para>After renewing the members' certificates, the cmdlet copies the API servers' client certificate to the topology's control plane hosts. It then tests that certificate by querying every member from each of those hosts. If a control plane host is unreachable, the cmdlet reports an error but still updates the other hosts. If the topology lists no control plane hosts, the cmdlet warns that it did not check the API servers' client certificate.</maml:para>
+      <maml:para>If an external CA signs your certificates (see New-EtcdCertificateRequest), run the cmdlet twice. The first run creates new keys and certificate signing requests, and does not change the hosts. Have the requests signed, and import the certificates with Import-EtcdCertificate. The second run copies the certificates to the hosts. With -Within, the first run ends with an error, so that a scheduled job fails until the certificates are renewed.</maml:para>
+      <maml:para>After renewing the members' certificates, the cmdlet copies the API servers' client certificate to the topology's control plane hosts. It then tests that certificate by querying every member from each of those hosts. If a control plane host is unreachable, the cmdlet reports an error but still updates the other hosts. If API servers use the cluster and the topology has no controlPlane, the cmdlet renews the members' certificates, and then reports an error.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdCertificateRenewal or EtcdCertificateRequest for each certificate, and an EtcdEndpointHealth for each query from a control plane host. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_RenewExpiredCertificates.</maml:para>
     </maml:description>
@@ -32379,6 +32627,17 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowMissingEncryptionKey</maml:name>
+          <maml:description>
+            <maml:para>Restarts an API server even if its EncryptionConfiguration has lost a key that values in etcd need. Those values become unreadable.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
             <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a cluster of one or two members does. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
@@ -32544,6 +32803,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowMissingEncryptionKey</maml:name>
+          <maml:description>
+            <maml:para>Restarts an API server even if its EncryptionConfiguration has lost a key that values in etcd need. Those values become unreadable.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -32808,6 +33078,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>2m</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowMissingEncryptionKey</maml:name>
+        <maml:description>
+          <maml:para>Restarts an API server even if its EncryptionConfiguration has lost a key that values in etcd need. Those values become unreadable.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -34032,6 +34314,17 @@
           <dev:defaultValue>4m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowMissingEncryptionKey</maml:name>
+          <maml:description>
+            <maml:para>Restarts an API server even if its EncryptionConfiguration has lost a key that values in etcd need. Those values become unreadable.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOtherCluster</maml:name>
           <maml:description>
             <maml:para>Also updates an API server none of whose etcd endpoints leads to this cluster. By default, such an API server is refused, because it may use another etcd cluster.</maml:para>
@@ -34197,6 +34490,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>4m</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowMissingEncryptionKey</maml:name>
+        <maml:description>
+          <maml:para>Restarts an API server even if its EncryptionConfiguration has lost a key that values in etcd need. Those values become unreadable.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowOtherCluster</maml:name>

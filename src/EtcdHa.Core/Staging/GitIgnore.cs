@@ -32,7 +32,8 @@ internal static class GitIgnore
     public static void AddFile(string path)
     {
         string name = Path.GetFileName(path);
-        string? generated = GeneratedNames.FirstOrDefault(pattern => FileSystemName.MatchesSimpleExpression(pattern[1..], name, false));
+        string? generated =
+            GeneratedNames.FirstOrDefault(pattern => FileSystemName.MatchesSimpleExpression(pattern.AsSpan(1), name, ignoreCase: false));
         Add(Path.GetDirectoryName(path)!, generated ?? "/" + Escape(name));
     }
 

@@ -20,6 +20,7 @@ internal static class ErrorRecords
             [EtcdError.ConfirmationUnavailable] = ErrorCategory.InvalidOperation,
             [EtcdError.PlanBreaksQuorum] = ErrorCategory.InvalidOperation,
             [EtcdError.PlanOutdated] = ErrorCategory.InvalidOperation,
+            [EtcdError.QuotaBelowDatabaseSize] = ErrorCategory.InvalidOperation,
             [EtcdError.SnapshotUnreadable] = ErrorCategory.ReadError,
             [EtcdError.SnapshotFormatUnsupported] = ErrorCategory.InvalidType,
             [EtcdError.SnapshotUnpackFailed] = ErrorCategory.WriteError,

@@ -79,6 +79,7 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
         RunEvents events = Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) };
         PlanningResult planned = await new InstallPlanner(Context.With(events)) { Only = component }
             .PlanAsync(request with { Topology = topology }, cancellationToken);
+        QuotaCheck.Require(planned);
         await HealthAgreement.RequireRestartableAsync(Context.Etcd, planned.View, planned.Rolling, cancellationToken);
         return planned;
     }

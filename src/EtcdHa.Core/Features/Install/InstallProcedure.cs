@@ -65,6 +65,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         EtcdPlan plan = planned.CompletePlan ?? throw new HostsFailedException();
         _shown ??= plan;
         PlanDrift.ThrowIfDrifted(_shown, plan);
+        QuotaCheck.Require(planned);
         await HealthAgreement.RequireRestartableAsync(Context.Etcd, planned.View, planned.Rolling, cancellationToken);
 
         // -WhatIf shows a plan that would lose the quorum, instead of refusing it.

@@ -126,6 +126,13 @@ internal static class StaticPodInstaller
                 + "Run Install-EtcdKubeletService.";
         }
 
+        bool isNew = target.Kept is null && answer.Of(HostEtcd.ManifestQuery) is null;
+        if (isNew && SecretVariables.HiddenIn(target.Topology.For(target.Member) with { Members = [] }) is [_, ..] hidden)
+        {
+            yield return $"{target.HostName}: the new manifest lacks the variable {string.Join(", ", hidden)}, whose value is not in the "
+                + "topology. Replace (redacted) with the value, and run Install-EtcdCluster.";
+        }
+
         if (answer.Of(ManifestFolder.Query)?.Others.Except(HostKind.Of(target.Topology).OwnManifests).ToArray() is [_, ..] others)
         {
             yield return $"{target.HostName}: the kubelet runs every file in the manifest folder, including {string.Join(", ", others)}.";

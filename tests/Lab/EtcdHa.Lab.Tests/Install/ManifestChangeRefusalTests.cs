@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>No member stops for a manifest that the kubelet could not run, or might ignore.</summary>
+/// <summary>No member stops for a manifest that the kubelet could not run or might ignore, or that ends all writes.</summary>
 [Collection<OwnCluster>]
 public sealed class ManifestChangeRefusalTests(OwnClusters clusters)
 {
@@ -31,6 +31,19 @@ public sealed class ManifestChangeRefusalTests(OwnClusters clusters)
         Assert.Equal("OtherEtcdManifestFound", folder.ErrorOf("T | Install-EtcdStaticPod -HealthTimeout 15"));
 
         Assert.Equal(before, Hosts[1].Sha256(MemberData.Manifest));
+    }
+
+    [LabFact]
+    public void A_quota_below_the_size_of_the_database_restarts_no_member()
+    {
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        string[] before = Processes();
+        File.AppendAllText(folder.TopologyFile, "extraArgs: {quota-backend-bytes: '8192'}\n");
+
+        Assert.Equal("QuotaBelowDatabaseSize", folder.ErrorOf("T | Install-EtcdCluster -SkipPreflight -HealthTimeout 15"));
+        Assert.Equal("QuotaBelowDatabaseSize", folder.ErrorOf("T | Install-EtcdStaticPod -HealthTimeout 15"));
+
+        Assert.Equal(before, Processes());
     }
 
     private static string[] Processes() => [.. Hosts.Select(host => host.Root("pgrep -x etcd"))];
