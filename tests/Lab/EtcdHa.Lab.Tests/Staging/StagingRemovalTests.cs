@@ -35,7 +35,7 @@ public sealed class StagingRemovalTests(LabCluster cluster) : LabTest(cluster)
         holder.Root($"mv {Key} /root/ca.key");
         try
         {
-            Assert.Equal(12, Run<string>("Remove-EtcdStaging $copy -Confirm:$false -PassThru").Count());
+            Assert.Equal(12, Run<string>("Remove-EtcdStaging $copy -Confirm:$false -PassThru").Count);
         }
         finally
         {
