@@ -8,7 +8,7 @@ public sealed class BackupScriptRevisionTests
 {
     // Between two releases, replace the checksum and keep the revision.
     private const int Revision = 1;
-    private const string Checksum = "bfad005b9029331f";
+    private const string Checksum = "a9543c484c0fa7af";
 
     [Fact]
     public void A_change_of_the_generated_script_comes_with_a_new_revision()

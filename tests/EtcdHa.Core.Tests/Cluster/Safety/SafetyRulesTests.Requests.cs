@@ -207,7 +207,7 @@ public sealed partial class SafetyRulesTests
     [InlineData("SSS+L corrupt", null)]
     [InlineData("SSS+L forced:1", Forced)]
     [InlineData("SSN+L", null)]
-    [InlineData("SSN+l", NotReady)]
+    [InlineData("SSN+l", null)] // etcd has already added the learner.
     public void An_interrupted_addition_is_resumed(string state, string? expected)
         => AssertOutcome(expected, state, facts => new AddMemberRequest(facts.Topology.Members, Fourth));
 

@@ -295,7 +295,7 @@ public sealed class LocalStepsTests : CommandTest
         Assert.Equal("C=d;e\nF=g", Run("(New-EtcdMember infra0 10.0.0.6 -ExtraEnvs 'C=d;e;F=g').ExtraEnvs").Text());
         Assert.Contains(
             Session.Invoke(New + "-ExtraEnvs ETCD_HEARTBEAT_INTERVAL=900)").Warnings,
-            w => w.Contains("heartbeat-interval", StringComparison.Ordinal) && w.Contains(" 900", StringComparison.Ordinal));
+            w => w.Contains("heartbeat-interval=900", StringComparison.Ordinal));
     }
 
     [Fact]
