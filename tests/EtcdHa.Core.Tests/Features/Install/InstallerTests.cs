@@ -95,7 +95,7 @@ public sealed class InstallerTests
     public async Task Advisories_are_in_the_plan_and_are_not_repeated_as_warnings()
     {
         await using TestCluster cluster = await CreateAsync(1);
-        cluster.Topology = cluster.Topology with { ImageTag = "3.5.16-0" };
+        cluster.Topology = cluster.Topology with { KubernetesVersion = "v1.33.13", ImageTag = "3.5.16-0" };
 
         string plan = PlanText.Of(await cluster.PlanAsync());
         await InstallAsync(cluster, new FakeHealth());

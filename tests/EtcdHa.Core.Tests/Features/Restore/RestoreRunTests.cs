@@ -351,7 +351,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     [Fact]
     public async Task A_restore_names_a_change_of_version_in_its_prompt_and_ends_the_record_of_an_upgrade()
     {
-        await BuildAsync(t => t with { ImageTag = "3.5.16-0" });
+        await BuildAsync(t => t with { KubernetesVersion = "v1.33.13", ImageTag = "3.5.16-0" });
         Hosts[0].Write($"{OperationRecord.Folder}/{OperationKind.Upgrade}", new UpgradeRecord("3.5.30").ToJson());
         Cluster.Topology = Cluster.Topology with { ImageTag = "3.5.30-0" };
 

@@ -6,7 +6,7 @@ internal static class HostChangingCommands
 {
     /// <summary>Cmdlets that connect to hosts and support -WhatIf, but write only on the workstation.</summary>
     private static readonly string[] WorkstationOnly =
-        ["Backup-EtcdCluster", "Copy-EtcdBackup", "Export-EtcdStatus", "Import-EtcdCluster", "Repair-EtcdDatabase"];
+        ["Backup-EtcdCluster", "Copy-EtcdBackup", "Export-EtcdStatus", "Import-EtcdCluster", "Remove-EtcdStaging", "Repair-EtcdDatabase"];
 
     /// <summary>Cmdlets that need a control plane. MigrationTests and RestoreObjectTests cover them.</summary>
     private static readonly string[] WithControlPlane = ["Move-EtcdCluster", "Restore-EtcdObject"];
