@@ -37,13 +37,17 @@ internal static class GitIgnore
         Add(Path.GetDirectoryName(path)!, generated ?? "/" + Escape(name));
     }
 
-    /// <summary>Adds the patterns that the folder's .gitignore lacks. If that file cannot be changed, the repository gets them.</summary>
+    /// <summary>
+    /// Adds the patterns that the folder's .gitignore lacks. The repository's own list gets them too, because git stash, checkout and clean
+    /// discard an uncommitted .gitignore.
+    /// </summary>
     /// <param name="patterns"><see cref="Everything"/>, or patterns that start with a slash.</param>
     public static void Add(string folder, params string[] patterns)
     {
         lock (Writing)
         {
-            if (TryAppend(Path.Combine(folder, FileName), patterns) || FindRepository(folder) is not { } root)
+            bool isAdded = TryAppend(Path.Combine(folder, FileName), patterns);
+            if (FindRepository(folder) is not { } root)
             {
                 return;
             }
@@ -53,7 +57,14 @@ internal static class GitIgnore
             string prefix = string.Concat(parents.Select(name => "/" + Escape(name)));
             string[] fromRoot = [.. patterns.Select(pattern => $"{prefix}/{pattern.TrimStart('/')}")];
             string info = Path.Combine(root, ".git", "info");
-            if (!TryAppend(Path.Combine(root, FileName), fromRoot) && IsPlainFolder(Path.GetDirectoryName(info)!) && IsPlainFolder(info))
+            if (!isAdded)
+            {
+                TryAppend(Path.Combine(root, FileName), fromRoot);
+            }
+
+            // A .gitignore that hides everything also hides itself, and so lasts.
+            bool mayBeDiscarded = !isAdded || !patterns.Contains(Everything);
+            if (mayBeDiscarded && IsPlainFolder(Path.GetDirectoryName(info)!) && IsPlainFolder(info))
             {
                 TryAppend(Path.Combine(info, "exclude"), fromRoot);
             }

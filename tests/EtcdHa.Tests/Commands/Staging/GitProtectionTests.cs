@@ -49,6 +49,23 @@ public sealed class GitProtectionTests : CommandTest
         Assert.Equal(rules, File.ReadAllText(Folder[".gitignore"]));
     }
 
+    [Theory]
+    [InlineData("git checkout --quiet .")]
+    [InlineData("git clean --quiet -fd")]
+    [InlineData("git stash --quiet --include-untracked")]
+    public void A_backup_stays_ignored_when_git_discards_uncommitted_changes(string discard)
+    {
+        Folder.Write(".gitignore", "*.log\n");
+        Run("git init --quiet; git config user.name ops; git config user.email ops@example.org; git add --all; git commit --quiet -m one");
+        Salvage("./backups");
+        Salvage("./before-upgrade.db");
+
+        Run(discard);
+
+        Assert.Equal(["etcd.yaml"], Staged());
+        Assert.Single(Directory.GetFiles(Folder["backups"], "*.db"));
+    }
+
     [Fact]
     public void An_exception_in_the_operators_rules_does_not_expose_a_new_backup()
     {
