@@ -1,3 +1,4 @@
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.StaticPods;
@@ -39,8 +40,11 @@ internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string Ho
     public IReadOnlyList<IReadOnlyList<string>> ListedPeerUrls { get; init; } = [];
 
     /// <summary>The manifest that the host should have.</summary>
-    public string Manifest
-        => FurtherPeerUrls.Add(GeneratedManifest ?? Kept?.Edit(Topology, Member) ?? EtcdManifest.Write(Topology, Member), ListedPeerUrls);
+    public string Manifest => FurtherPeerUrls.Add(GeneratedManifest ?? Kept?.Edit(Topology, Member) ?? NewManifest(), ListedPeerUrls);
+
+    /// <summary>The topology's flags that a recovery leaves out of a new manifest, because etcd would exit.</summary>
+    public IReadOnlyList<string> OmittedFlags
+        => IsRecovery ? [.. EtcdPod.Parse(EtcdManifest.Write(Topology, Member))!.RejectedSettings.Select(setting => setting.Flag)] : [];
 
     /// <summary>The image in <see cref="Manifest"/>.</summary>
     public string Image => EtcdManifest.ImageOf(Topology, Kept?.Text);
@@ -50,4 +54,27 @@ internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string Ho
 
     /// <summary>Whether the command changes only the version, and must not copy certificates.</summary>
     public bool IsUpgrade => Kept is { Change: not ManifestChange.Identity };
+
+    private string NewManifest()
+    {
+        if (OmittedFlags is not [_, ..] omitted)
+        {
+            return EtcdManifest.Write(Topology, Member);
+        }
+
+        EtcdTopology topology = Topology with
+        {
+            ExtraArgs = [.. Topology.ExtraArgs.Where(KeepsFlag)],
+            ExtraEnvs = [.. Topology.ExtraEnvs.Where(KeepsVariable)],
+            Members = [.. Topology.Members.Select(Without)],
+        };
+        return EtcdManifest.Write(topology, Without(Member));
+
+        bool KeepsFlag(EtcdNameValue flag) => !omitted.Contains(flag.Name);
+
+        bool KeepsVariable(EtcdEnvironmentVariable variable) => !omitted.Contains(ArgumentRules.FlagOf(variable.Name));
+
+        EtcdMember Without(EtcdMember member)
+            => member with { ExtraArgs = [.. member.ExtraArgs.Where(KeepsFlag)], ExtraEnvs = [.. member.ExtraEnvs.Where(KeepsVariable)] };
+    }
 }

@@ -126,6 +126,12 @@ internal static class StaticPodInstaller
                 + "Run Install-EtcdKubeletService.";
         }
 
+        if (target is { Kept: null, OmittedFlags: [_, ..] omitted })
+        {
+            yield return $"{target.HostName}: the new manifest lacks the topology's {string.Join(", ", omitted)}, because etcd would exit. "
+                + "Afterwards, correct the topology, and run Install-EtcdCluster.";
+        }
+
         bool isNew = target.Kept is null && answer.Of(HostEtcd.ManifestQuery) is null;
         if (isNew && SecretVariables.HiddenIn(target.Topology.For(target.Member) with { Members = [] }) is [_, ..] hidden)
         {

@@ -56,13 +56,13 @@ public sealed class ManifestDecisionTests
     }
 
     [Fact]
-    public async Task A_recovery_is_not_refused_for_a_setting()
+    public async Task A_recovery_leaves_out_a_setting_that_etcd_rejects()
     {
         await using TestHost host = await WithManifestAsync(null);
 
-        EtcdStaticPod pod = await InstallAsync(host, TestHost.FirstMember(With("enable-pprof=yes")) with { IsRecovery = true });
+        await InstallAsync(host, TestHost.FirstMember(With("enable-pprof=yes", "max-wals=7")) with { IsRecovery = true });
 
-        Assert.Equal(EtcdChange.Created, pod.Status);
+        Assert.Equal(ManifestOf(With("max-wals=7")), host.Read(MemberItems.ManifestPath));
     }
 
     [Theory]
