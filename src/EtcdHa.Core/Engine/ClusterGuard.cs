@@ -36,6 +36,9 @@ internal sealed class ClusterGuard(
 
     public ChangeRequest Request => request;
 
+    /// <inheritdoc cref="BackupProtectionRule.KeepsTimers"/>
+    public bool KeepsBackupTimers => BackupProtectionRule.KeepsTimers(Facts, request);
+
     public ClusterFacts Facts { get => field ?? throw new InvalidOperationException("The cluster guard has not run."); private set; }
 
     /// <summary>The operator's topology. If the cluster exists, a missing cluster ID or UID is filled in from the hosts.</summary>

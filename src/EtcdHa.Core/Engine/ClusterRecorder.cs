@@ -54,14 +54,17 @@ internal static class ClusterRecorder
     /// <summary>Records the topology's settings on the locked hosts and in the staging folder. A failure is only a warning.</summary>
     public static async Task RecordSettingsAsync(ClusterContext context, CancellationToken cancellationToken)
     {
-        if (context.Topology.ClusterUid is null)
+        // A recovery from a stale folder leaves the colleague's topology as the latest one.
+        ClusterFacts facts = context.Facts;
+        if (context.Topology.ClusterUid is null || FreshnessRule.UnseenSettings(facts).Count > 0)
         {
             return;
         }
 
-        var record = SettingsRecord.Of(context.Topology);
+        SettingsRecord previous = FreshnessRule.RecordedSettings(facts) ?? SettingsRecord.Of(facts.Staged.Topology ?? context.Topology);
+        SettingsRecord record = SettingsRecord.Of(context.Topology).After(previous);
         IEnumerable<EtcdMember> outdated = context.Topology.Members.Where(
-            member => context.Hosts.LockedSession(member) is not null && context.Facts.HostOf(member)?.AppliedSettings.Record != record);
+            member => context.Hosts.LockedSession(member) is not null && facts.HostOf(member)?.AppliedSettings.Record != record);
         try
         {
             await RunAsync(context, outdated, "record the applied settings", record.WriteScript, cancellationToken);

@@ -8,10 +8,13 @@ namespace EtcdHa.Core.Host;
 /// The settings of the topology that was applied last, as a hash of each. The hosts have that record, and a staging folder has the last
 /// one that it has seen. Together with the operator's topology, they tell a colleague's setting from an own edit, and from drift.
 /// </summary>
-/// <param name="Line">The cluster's UID, and then NAME=HASH for each setting that is set, separated by spaces.</param>
+/// <param name="Line">The cluster's UID, NAME=HASH for each setting that is set, and !NAME=HASH for each earlier value, separated by
+/// spaces.</param>
 internal sealed record SettingsRecord(string Line)
 {
     public const string Path = "/var/lib/etcdha/settings";
+
+    private const int MaxEarlierValues = 200;
 
     public static string Script => $"[ ! -r {Path} ] || {{ read -r settings < {Path} || :; printf 'settings|%s\\n' \"$settings\"; }}\n";
 
@@ -22,8 +25,11 @@ internal sealed record SettingsRecord(string Line)
     public string WriteScript
         => $"printf '%s\\n' {PosixShell.Quote(Line)} > {Path}.new\nsync -- {Path}.new\nmv -f -- {Path}.new {Path}\n";
 
-    private ILookup<string, string> Hashes
-        => Line.Split(' ').Skip(1).Select(entry => entry.Split('=')).ToLookup(entry => entry[0], entry => entry[^1]);
+    private IEnumerable<string> Entries => Line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Skip(1);
+
+    private IEnumerable<string> Current => Entries.Where(entry => entry[0] != '!');
+
+    private IEnumerable<string> Earlier => Entries.Except(Current).Select(entry => entry[1..]);
 
     public static SettingsRecord? Read(HostAnswer answer) => Parse(answer.Value("settings"));
 
@@ -54,25 +60,39 @@ internal sealed record SettingsRecord(string Line)
         return new(string.Join(' ', entries.Prepend(topology.ClusterUid ?? "-")));
     }
 
-    /// <summary>Returns the names of the settings that have changed since an earlier record, and that a topology would overwrite.</summary>
-    public IReadOnlyList<string> OverwrittenBy(EtcdTopology topology, SettingsRecord seen)
+    /// <summary>Returns this record with the values that it replaces.</summary>
+    public SettingsRecord After(SettingsRecord previous)
     {
-        ILookup<string, string> applied = Hashes;
-        ILookup<string, string> known = seen.Hashes;
-        ILookup<string, string> desired = Of(topology).Hashes;
+        IEnumerable<string> replaced = previous.Earlier.Concat(previous.Current).Except(Current).TakeLast(MaxEarlierValues);
+        return new(string.Join(' ', [Uid, .. Current, .. replaced.Select(entry => $"!{entry}")]));
+    }
+
+    /// <summary>Returns the names of the settings that have changed since an earlier record, and that a topology would overwrite.</summary>
+    /// <param name="seen">Null for a new folder. Its topology counts as older if it lacks a setting, or has an earlier value.</param>
+    public IReadOnlyList<string> OverwrittenBy(EtcdTopology topology, SettingsRecord? seen)
+    {
+        ILookup<string, string> applied = HashesOf(Current);
+        ILookup<string, string> earlier = HashesOf(Earlier);
+        ILookup<string, string> known = HashesOf(seen?.Current ?? []);
+        ILookup<string, string> desired = HashesOf(Of(topology).Current);
         return
         [
-            .. from key in applied.Concat(known).Select(setting => setting.Key).Distinct()
-               where !applied[key].SequenceEqual(known[key]) && !applied[key].SequenceEqual(desired[key])
+            .. from key in applied.Concat(known).Concat(earlier).Select(setting => setting.Key).Distinct()
+               where !applied[key].SequenceEqual(desired[key]) && IsUnseen(key)
                let name = TerminalText.Line(Uri.UnescapeDataString(key))
                where IsOfTopology(name)
                orderby name
                select name,
         ];
 
+        bool IsUnseen(string key) => seen is null ? desired[key].All(earlier[key].Contains) : !applied[key].SequenceEqual(known[key]);
+
         // A member that has left has no setting to overwrite.
         bool IsOfTopology(string name) => name.Split('/') is not [var member, _, ..] || topology.Members.Any(m => m.Name == member);
     }
+
+    private static ILookup<string, string> HashesOf(IEnumerable<string> entries)
+        => entries.Select(entry => entry.Split('=')).ToLookup(entry => entry[0], entry => entry[^1]);
 
     private static IEnumerable<(string Name, object? Value)> SettingsOf(
         string prefix, IEnumerable<EtcdNameValue> arguments, IEnumerable<EtcdEnvironmentVariable> variables, IEnumerable<string> omitted,

@@ -20,6 +20,19 @@ public sealed class SettingsRecordTests
         Assert.Equal(isStale ? ["extraArgs.snapshot-count"] : [], overwritten);
     }
 
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("1", true)]
+    [InlineData("2", false)]
+    [InlineData("3", false)] // An edit that nobody has applied yet.
+    public void A_new_folder_is_stale_if_its_topology_lacks_a_setting_or_has_an_earlier_value(string? own, bool isStale)
+    {
+        SettingsRecord applied = SettingsRecord.Of(With("2")).After(SettingsRecord.Of(With("1")));
+
+        Assert.Equal(isStale ? ["extraArgs.snapshot-count"] : [], applied.OverwrittenBy(With(own), seen: null));
+        Assert.Equal(applied, SettingsRecord.Of(With("2")).After(applied));
+    }
+
     [Fact]
     public void The_record_has_no_value_of_a_setting()
         => Assert.DoesNotContain("hunter2", SettingsRecord.Of(With("hunter2")).Line, StringComparison.Ordinal);

@@ -9,6 +9,13 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal static class BackupProtectionRule
 {
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
+        => request.IsRecovery ? null : Conflict(facts, request);
+
+    /// <summary>Checks whether a recovery installs no backup timer, because any other command would refuse its schedule.</summary>
+    public static bool KeepsTimers(ClusterFacts facts, ChangeRequest request)
+        => request.IsRecovery && (Conflict(facts, request) is not null || FreshnessRule.ScheduleDifferences(facts, request).Any());
+
+    private static EtcdClusterException? Conflict(ClusterFacts facts, ChangeRequest request)
     {
         if (request.ScheduleFor(facts.Topology) is not { } desired || request.ScheduleEdit.CopyCommand is "")
         {
@@ -33,8 +40,9 @@ internal static class BackupProtectionRule
 
     private static EtcdClusterException? NewPlainCopy(ClusterFacts facts, ChangeRequest request, EtcdBackupCopySettings desired)
     {
-        // A restore may find no host that could show the schedule, and must not fail because of a setting.
-        if (desired.AllowUnencrypted || request.Operation == ClusterOperation.Restore)
+        // A restore may find no host that could show the schedule.
+        bool isRebuild = request.Operation == ClusterOperation.Restore && facts.OwnHosts.All(host => host.Ca is null);
+        if (desired.AllowUnencrypted || isRebuild)
         {
             return null;
         }

@@ -83,6 +83,9 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
         _ => null,
     };
 
+    /// <summary>Whether the command must not fail for a setting that the topology happens to have.</summary>
+    public bool IsRecovery => Operation is ClusterOperation.Restore or ClusterOperation.RepairMember;
+
     /// <summary>Returns the backup schedule that the command writes to hosts; null if it writes none.</summary>
     public EtcdBackupScheduleSettings? ScheduleFor(EtcdTopology topology) => Operation switch
     {

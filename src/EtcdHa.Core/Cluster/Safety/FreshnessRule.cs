@@ -51,8 +51,8 @@ internal static class FreshnessRule
             .. NewerCertificates(facts, request.Operation),
             .. RelevantMemberDifferences(facts, request),
             .. CaKeyDifferences(facts, request.Operation),
-            .. ScheduleDifferences(facts, request),
-            .. SettingDifferences(facts, request.Operation),
+            .. request.IsRecovery ? [] : ScheduleDifferences(facts, request),
+            .. SettingDifferences(facts, request),
         ];
         if (request.InstallsMembers)
         {
@@ -108,7 +108,7 @@ internal static class FreshnessRule
             .. NewerCertificates(facts, Install),
             .. CaKeyDifferences(facts, Install),
             .. ScheduleDifferences(facts, new(Install, [])),
-            .. SettingDifferences(facts, Install),
+            .. SettingDifferences(facts, new(Install, facts.Topology.Members)),
             .. FurtherCas(facts),
         ];
         if (Versions(facts, facts.Members) is var (running, desired) && desired < running && IsAgreed(facts, running))
@@ -132,17 +132,19 @@ internal static class FreshnessRule
             return [];
         }
 
-        SettingsRecord seen = facts.Staged.SeenSettings is { } saved && saved.Uid == applied.Uid
-            ? saved
-            : SettingsRecord.Of(facts.Staged.Topology ?? facts.Topology);
-        return applied.OverwrittenBy(facts.Topology, seen);
+        return applied.OverwrittenBy(facts.Topology, facts.Staged.SeenSettings?.Uid == applied.Uid ? facts.Staged.SeenSettings : null);
     }
 
-    // While a member is down, the same commands may be the recovery, and a setting must not block that.
-    private static IEnumerable<string> SettingDifferences(ClusterFacts facts, ClusterOperation operation)
+    // For a member that is down, the same commands may be the recovery, and a setting must not block that.
+    private static IEnumerable<string> SettingDifferences(ClusterFacts facts, ChangeRequest request)
     {
-        bool appliesSettings = operation is Install or CopyFiles or ConfigureKubelet or AddMember;
-        if (appliesSettings && facts.IsComplete && UnseenSettings(facts) is [_, ..] names)
+        bool isRoutine = request.Operation switch
+        {
+            Install or CopyFiles or ConfigureKubelet => request.Targets.Any(facts.IsHealthy),
+            AddMember => facts.IsComplete,
+            _ => false,
+        };
+        if (isRoutine && UnseenSettings(facts) is [_, ..] names)
         {
             yield return $"someone has applied a later topology, with another {TerminalText.List(names, 5)} "
                 + "(if version control has that topology, update your file from there instead)";
@@ -280,7 +282,7 @@ internal static class FreshnessRule
         }
     }
 
-    private static IEnumerable<string> ScheduleDifferences(ClusterFacts facts, ChangeRequest request)
+    public static IEnumerable<string> ScheduleDifferences(ClusterFacts facts, ChangeRequest request)
     {
         if (!facts.IsBootstrapped || request.ScheduleFor(facts.Topology) is not { } desired)
         {

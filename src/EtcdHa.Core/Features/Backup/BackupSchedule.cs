@@ -182,7 +182,7 @@ internal sealed class BackupSchedule(ClusterContext context)
     public async Task<EtcdTopology> SyncAsync(EtcdTopology current, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         current = await AdoptAsync(current, members, cancellationToken);
-        if (current.BackupSchedule is not { } schedule)
+        if (current.BackupSchedule is not { } schedule || context.Guard?.KeepsBackupTimers == true)
         {
             return current;
         }

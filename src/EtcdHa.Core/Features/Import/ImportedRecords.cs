@@ -7,18 +7,23 @@ namespace EtcdHa.Core.Features.Import;
 /// <summary>Saves what an import has seen of the cluster's settings and its revision in the staging folder. Changes no host.</summary>
 internal static class ImportedRecords
 {
-    /// <param name="context">Has the imported topology.</param>
+    /// <summary>Call this method only if the operator's topology gets the hosts' settings.</summary>
     /// <param name="inspected">The members whose hosts have answered.</param>
-    public static async Task StageAsync(
-        ClusterContext context, ImportedCluster found, IReadOnlyList<EtcdMember> inspected, CancellationToken cancellationToken)
+    public static async Task StageSettingsAsync(
+        ClusterContext context, IReadOnlyList<EtcdMember> inspected, CancellationToken cancellationToken)
     {
-        EtcdTopology topology = context.Topology;
         SettingsRecord?[] settings = await Task.WhenAll(
             inspected.Select(member => context.Hosts.QueryIfReachableAsync(member, SettingsRecord.Query, cancellationToken)));
         if (settings.OfType<SettingsRecord>().CountBy(record => record).OrderBy(same => same.Value).LastOrDefault().Key is { } usual)
         {
             SeenSettings.Write(context.Staging, usual);
         }
+    }
+
+    /// <param name="context">Has the imported topology.</param>
+    public static async Task StageRevisionAsync(ClusterContext context, ImportedCluster found, CancellationToken cancellationToken)
+    {
+        EtcdTopology topology = context.Topology;
 
         // A cluster that EtcdHa has never changed has no record anywhere. An import in an outage must not wait for members that are down.
         bool isUnrecorded = found.Hosts.All(host => host.Records.Count == 0) && context.Staging.Record is null;

@@ -24,7 +24,11 @@ internal abstract class HostComponent
     public virtual bool MayDisrupt => true;
 
     /// <summary>Returns the components that a complete installation has.</summary>
-    public static IReadOnlyList<HostComponent> Of(PlanRequest request) => request.OnlyManifests ? Manifests : All;
+    public static IReadOnlyList<HostComponent> Of(PlanRequest request, ClusterContext context)
+    {
+        IReadOnlyList<HostComponent> components = request.OnlyManifests ? Manifests : All;
+        return context.Guard?.KeepsBackupTimers == true ? [.. components.Where(one => one is not BackupTimerComponent)] : components;
+    }
 
     /// <summary>Describes the changes that a host may need, for a plan.</summary>
     public abstract IEnumerable<string> Describe(MemberTarget target);

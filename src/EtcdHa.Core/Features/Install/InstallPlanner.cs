@@ -48,8 +48,13 @@ internal sealed class InstallPlanner(ClusterContext context)
     /// <exception cref="EtcdStagingException">The staging folder cannot be read.</exception>
     public async Task<PlanningResult> PlanAsync(PlanRequest request, CancellationToken cancellationToken)
     {
-        bool isRecovery = context.Guard?.Request.Operation is ClusterOperation.Restore or ClusterOperation.RepairMember;
-        request = request with { IsRecovery = isRecovery };
+        request = request with { IsRecovery = context.Guard?.Request.IsRecovery == true };
+        if (context.Guard?.KeepsBackupTimers == true)
+        {
+            context.Events.Warning("The backup timers are not installed or changed, because the topology has another backup schedule "
+                + "than the hosts. Afterwards, run Get-EtcdCluster.");
+        }
+
         if (Only is null)
         {
             // The plan has the exact content of every generated file, and some of those files contain the token.
@@ -58,7 +63,7 @@ internal sealed class InstallPlanner(ClusterContext context)
 
         DateTimeOffset now = context.Clock.GetUtcNow();
         StagedPlan staged = InspectStaging(request, now);
-        IReadOnlyList<HostComponent> components = Only is null ? HostComponent.Of(request) : [Only];
+        IReadOnlyList<HostComponent> components = Only is null ? HostComponent.Of(request, context) : [Only];
         IReadOnlyList<InstallFacts> allFacts = await context.ObserveHostsAsync(
             request, (session, target, token) => HostComponent.ObserveAsync(session, target, components, AnswerOf(session), token),
             cancellationToken);

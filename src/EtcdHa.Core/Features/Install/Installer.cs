@@ -81,7 +81,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
         }.When(Only is null),
     ];
 
-    private IReadOnlyList<HostComponent> Components => Only is null ? HostComponent.Of(request()) : [Only];
+    private IReadOnlyList<HostComponent> Components => Only is null ? HostComponent.Of(request(), context) : [Only];
 
     private EtcdPlan Plan => _planned!.Plan;
 

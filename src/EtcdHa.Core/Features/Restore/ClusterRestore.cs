@@ -325,7 +325,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
                 context.Hosts, state.Members.MaxBy(m => state.RecordOf(m) is not null)!, SnapshotPathOf(state), cancellationToken);
         await context.OnHostsAsync(
             state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
-        if (restored.BackupSchedule is not null)
+        if (restored.BackupSchedule is not null && context.Guard?.KeepsBackupTimers != true)
         {
             await ClusterRecorder.UpdateAsync(context.With(restored), cancellationToken);
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);

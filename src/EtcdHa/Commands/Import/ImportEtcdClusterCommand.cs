@@ -365,7 +365,13 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         EtcdMember[] inspected = [.. topology.Members.Where(m => found.Certificates.MemberCertificates.ContainsKey(m.Name))];
         await using var imported = new ClusterWork(
             topology, inspected, staging, ThrottleLimit, "Comparing the hosts with the topology", pipeline, connector, targets);
-        await ImportedRecords.StageAsync(imported.Context, found, inspected, cancellationToken);
+        await ImportedRecords.StageRevisionAsync(imported.Context, found, cancellationToken);
+        bool leavesFile = !Refresh && (refreshes || _files.ContainsKey(staging));
+        if (!leavesFile)
+        {
+            await ImportedRecords.StageSettingsAsync(imported.Context, inspected, cancellationToken);
+        }
+
         if (refreshes)
         {
             TopologyStore.UpdateFile(topology, staging, file => file.WithHostStateOf(topology), pipeline.WriteWarning);

@@ -23,14 +23,14 @@ public sealed partial class SafetyRulesTests
         => Assert.Equal(expected, RefusalOfCopy(Scheduled(Plain, Plain), command, null));
 
     [Fact]
-    public void A_plain_copy_that_was_only_written_into_the_topology_stops_every_command_but_a_restore()
+    public void A_plain_copy_that_was_only_written_into_the_topology_stops_every_command_but_a_recovery()
     {
         ClusterFacts facts = Scheduled(Plain, new()) with { Staged = new("/staging") };
 
         Assert.All(
-            [ScheduleBackups, Install, Upgrade, AddMember, RemoveMember, RepairMember, ChangeMember],
+            [ScheduleBackups, Install, Upgrade, AddMember, RemoveMember, ChangeMember],
             operation => Assert.Equal(Unencrypted, Refusal(facts, operation)));
-        Assert.Null(Refusal(facts, ClusterOperation.Restore));
+        AssertRecoveryKeepsTimers(facts);
     }
 
     [Fact]
@@ -49,6 +49,12 @@ public sealed partial class SafetyRulesTests
 
         Assert.Null(Refusal(Scheduled(decline.ScheduleFor(Three)!, null), Install));
     }
+
+    private static void AssertRecoveryKeepsTimers(ClusterFacts facts) => Assert.All([RepairMember, ClusterOperation.Restore], operation =>
+    {
+        Assert.Null(Refusal(facts, operation));
+        Assert.True(BackupProtectionRule.KeepsTimers(facts, new(operation, Three.Members)));
+    });
 
     private static string? RefusalOfCopy(ClusterFacts facts, string command, string? certificate) => SafetyRules.Refusal(
         facts, new(ScheduleBackups, Three.Members) { ScheduleEdit = new() { CopyCommand = command, EncryptionCertificate = certificate } })

@@ -182,8 +182,9 @@ public sealed partial class SafetyRulesTests
         ClusterFacts facts = WithSchedule(Encrypted) with { Topology = Three with { BackupSchedule = weaker } };
 
         Assert.All(
-            [ScheduleBackups, Install, Upgrade, AddMember, RemoveMember, RepairMember, ChangeMember, ClusterOperation.Restore],
+            [ScheduleBackups, Install, Upgrade, AddMember, RemoveMember, ChangeMember],
             operation => Assert.Equal("BackupProtectionDropped", Refusal(facts, operation)));
+        AssertRecoveryKeepsTimers(facts);
         Assert.Null(Refusal(facts, Operate));
     }
 

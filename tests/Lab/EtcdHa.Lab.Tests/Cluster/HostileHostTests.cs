@@ -128,7 +128,8 @@ public sealed class HostileHostTests(OwnClusters clusters)
         RequireContained();
         if (hasSchedule)
         {
-            Assert.Equal("BackupProtectionDisputed", folder.ErrorOf("T | Repair-EtcdMember -Member infra1 -WhatIf"));
+            Assert.Equal("BackupProtectionDisputed", folder.ErrorOf("T | Register-EtcdBackupSchedule -WhatIf"));
+            folder.Succeed("T | Repair-EtcdMember -Member infra1 -WhatIf");
             folder.Succeed("T | Register-EtcdBackupSchedule -CopyCommand ''");
         }
 

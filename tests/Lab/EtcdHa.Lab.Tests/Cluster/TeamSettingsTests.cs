@@ -1,4 +1,5 @@
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
@@ -25,8 +26,25 @@ public sealed class TeamSettingsTests(OwnClusters clusters)
         Assert.Equal("LocalStateStale", own.ErrorOf(Install));
         Assert.Equal("LocalStateStale", own.ErrorOf("T | Install-EtcdStaticPod"));
 
+        // An import does not bring the setting into a file that lacks it.
+        using (OperatorFolder clone = own.Copy("-clone"))
+        {
+            Directory.Delete(clone.Staging, recursive: true);
+            clone.Succeed("Import-EtcdCluster ./etcd.yaml -IncludeCaKey");
+            Assert.Equal("LocalStateStale", clone.ErrorOf(Install));
+            File.AppendAllText(clone.TopologyFile, Setting.Replace("7000", "6000", StringComparison.Ordinal));
+            clone.Succeed($"{Install} -WhatIf");
+        }
+
+        // Only a member that is down gets the old topology.
+        LabHost last = LabEnvironment.Hosts()[2];
+        last.Root($"sed -i 's/snapshot-count=7000/snapshot-count=x/' {MemberData.Manifest}; while pgrep -x etcd; do sleep 0.2; done");
+        Assert.Equal("LocalStateStale", own.ErrorOf(Install));
+        own.Succeed($"{Install} -Member infra2");
+        colleague.Succeed(Install);
+
         // A recovery goes on.
-        MemberData.LoseHost(LabEnvironment.Hosts()[2]);
+        MemberData.LoseHost(last);
         own.Succeed("T | Repair-EtcdMember -Member infra2 -SkipSnapshot");
         Assert.Equal("LocalStateStale", own.ErrorOf(Install));
         Assert.True(IsApplied);
@@ -40,6 +58,38 @@ public sealed class TeamSettingsTests(OwnClusters clusters)
         Assert.Equal("LocalStateStale", colleague.ErrorOf(Install));
         colleague.RefreshAsAdvisedBy(Install);
         Assert.Equal(EtcdRunOutcome.Unchanged, colleague.Succeed(Install).As<EtcdOperation>().Single().Outcome);
+    }
+
+    [LabFact]
+    public void A_recovery_leaves_the_backup_timers_as_they_are_if_the_schedule_of_its_topology_would_be_refused()
+    {
+        const string Rollback = "T | Restore-EtcdCluster -BackupPath ./backups -ClusterName \"$(T)\" -Rollback";
+        using var colleague = OperatorFolder.Build(clusters.Reset());
+        colleague.Succeed("T | Register-EtcdBackupSchedule -KeepLast 5; T | Backup-EtcdCluster ./backups");
+        using OperatorFolder own = colleague.Copy("-own");
+        using OperatorFolder monitor = colleague.Copy("-monitor");
+        colleague.Succeed("T | Register-EtcdBackupSchedule -KeepLast 48");
+        string script = TimerScript();
+
+        MemberData.LoseHost(LabEnvironment.Hosts()[2]);
+        own.Succeed("T | Repair-EtcdMember -Member infra2 -SkipSnapshot");
+        Assert.Equal(script, TimerScript());
+        Assert.Equal("LocalStateStale", own.ErrorOf(Install));
+
+        string plain = File.ReadAllText(colleague.TopologyFile)
+            .Replace("  keepLast: 48\n", "  keepLast: 48\n  copy: {command: 'cp -r $BACKUP_DIR /srv'}\n", StringComparison.Ordinal);
+        File.WriteAllText(colleague.TopologyFile, plain);
+        Assert.Equal("BackupEncryptionRequired", colleague.ErrorOf(Install));
+        ScriptResult rollback = colleague.Succeed(Rollback);
+        Assert.Equal(script, TimerScript());
+        Assert.Contains(rollback.Warnings, warning => warning.Contains("backup timers", StringComparison.Ordinal));
+
+        // The monitor gets the new cluster ID with the file.
+        Assert.NotEqual("", monitor.ErrorOf("T | Test-EtcdClusterHealth -Wait -Timeout 5"));
+        File.Copy(colleague.TopologyFile, monitor.TopologyFile, overwrite: true);
+        monitor.Succeed("T | Test-EtcdClusterHealth -Wait -Timeout 5");
+
+        static string TimerScript() => First.Sha256("/var/lib/etcdha/backup.sh");
     }
 
     [LabFact]
