@@ -74,7 +74,7 @@ internal static class HealthAgreement
             rows.FirstOrDefault(row => row is { Healthy: true, ClusterId: { } id, Topology.ClusterId: { } recorded } && id != recorded);
         return other is null
             ? null
-            : $"the cluster ID is {other.ClusterId}, but the topology has {other.Topology!.ClusterId}; Get-EtcdCluster shows why";
+            : $"the cluster ID is {other.ClusterId}, but your files have {other.Topology!.ClusterId}; Get-EtcdCluster shows why";
     }
 
     // Says which of the members that answer reads have different data; null if no difference is found. Members whose Raft logs conflict

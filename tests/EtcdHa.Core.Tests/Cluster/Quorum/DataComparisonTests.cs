@@ -148,7 +148,7 @@ public sealed class DataComparisonTests
         IReadOnlyList<EtcdEndpointHealth> judged = await HealthAgreement.ApplyAsync(health, rows, HangGuard.Limit, Assert.Fail, Token);
 
         Assert.All(
-            judged, row => Assert.StartsWith("the cluster ID is bb, but the topology has aa", row.Error, StringComparison.Ordinal));
+            judged, row => Assert.StartsWith("the cluster ID is bb, but your files have aa", row.Error, StringComparison.Ordinal));
         Assert.DoesNotContain(judged, row => row.Healthy);
     }
 

@@ -354,10 +354,8 @@ public sealed partial class SafetyRulesTests
         ClusterFacts facts = With(onOneHost, Host(Three, 2) with { AppliedSettings = new(false, changed) });
 
         AssertRefuses(
-            FreshnessRule.ContentRefusal,
-            facts,
-            Stale,
-            [Install, ScheduleBackups, Upgrade, AddMember, RemoveMember, RepairMember, ChangeMember, Restore]);
+            FreshnessRule.ContentRefusal, facts, Stale, [Install, ScheduleBackups, Upgrade, AddMember, RemoveMember, ChangeMember]);
+        AssertRecoveryKeepsTimers(facts);
         AssertAllows(FreshnessRule.ContentRefusal, withoutTimers);
         AssertAllows(FreshnessRule.ContentRefusal, onOneHost);
         AssertAllows(FreshnessRule.ContentRefusal, facts with { Staged = facts.Staged with { Topology = Three } });

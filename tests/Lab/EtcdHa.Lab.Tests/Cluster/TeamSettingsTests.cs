@@ -84,9 +84,9 @@ public sealed class TeamSettingsTests(OwnClusters clusters)
         Assert.Equal(script, TimerScript());
         Assert.Contains(rollback.Warnings, warning => warning.Contains("backup timers", StringComparison.Ordinal));
 
-        // The monitor gets the new cluster ID with the file.
+        // The upgrade step for a monitor.
         Assert.NotEqual("", monitor.ErrorOf("T | Test-EtcdClusterHealth -Wait -Timeout 5"));
-        File.Copy(colleague.TopologyFile, monitor.TopologyFile, overwrite: true);
+        monitor.Succeed("Import-EtcdCluster ./etcd.yaml -Refresh");
         monitor.Succeed("T | Test-EtcdClusterHealth -Wait -Timeout 5");
 
         static string TimerScript() => First.Sha256("/var/lib/etcdha/backup.sh");
