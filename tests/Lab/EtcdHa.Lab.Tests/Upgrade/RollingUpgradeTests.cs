@@ -10,7 +10,9 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
     private const string AddFlagToNewEtcd = """
         cat > /usr/local/bin/podman <<'END'
         #!/bin/sh
-        if [ "$2" = play ] && grep -q etcd:3.5 "$4"; then sed -i 's/^    - etcd$/&\n    - --logger=capnslog/' "$4"; fi
+        if [ -e /run/add-flag ] && [ "$2" = play ] && grep -q etcd:3.5 "$4"; then
+            sed -i 's/^    - etcd$/&\n    - --logger=capnslog/' "$4"
+        fi
         exec /usr/bin/podman "$@"
         END
         chmod 755 /usr/local/bin/podman
@@ -138,7 +140,10 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         // The runtime now adds the flag, so that no check can foresee the exit.
         const string Command = "$topology | Update-EtcdCluster -EtcdVersion 3.5.16 -StagingPath $staging -HealthTimeout 20 -Confirm:$false";
         ScriptResult paused;
-        using (hosts[2].Inject(AddFlagToNewEtcd, "rm /usr/local/bin/podman"))
+
+        // The stand-in kubelet remembers the path of podman, so the wrapper stays until the end.
+        using IDisposable wrapper = hosts[2].Inject(AddFlagToNewEtcd, "rm /usr/local/bin/podman");
+        using (hosts[2].Inject("touch /run/add-flag", "rm /run/add-flag"))
         {
             paused = session.Run(Command, ScriptTimeout);
         }
