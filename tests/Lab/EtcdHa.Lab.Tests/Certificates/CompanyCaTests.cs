@@ -65,14 +65,19 @@ public sealed class CompanyCaTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void A_chain_that_was_staged_by_hand_causes_a_warning_and_a_rotation_removes_it()
+    public void A_chain_that_was_staged_by_hand_is_refused_and_a_rotation_removes_one_that_a_cluster_has()
     {
         using var folder = OperatorFolder.Create(clusters.Reset());
         var company = new CompanyPki(folder.Path);
         company.StageChain();
 
-        ScriptResult install = folder.Succeed("T | Install-EtcdCluster -SkipPreflight");
-        Wording.Mentions(string.Join('\n', install.Warnings), "CN=Corp Root", "full access");
+        Wording.Mentions(folder.Run("T | Install-EtcdCluster -SkipPreflight").Errors[0], "CN=Corp Root", "full access");
+        company.StageCa();
+        folder.Succeed("T | Install-EtcdCluster -SkipPreflight");
+        company.TrustRoot(LabEnvironment.Hosts());
+        folder.Succeed("T | Restart-EtcdMember");
+        Assert.All(LabEnvironment.Hosts(), host => Assert.True(company.CanLaptopWrite(host)));
+
         folder.Succeed("T | Update-EtcdCertificateAuthority");
 
         Assert.All(LabEnvironment.Hosts(), host => Assert.False(company.CanLaptopWrite(host)));

@@ -129,7 +129,7 @@ public sealed class HostileHostTests(OwnClusters clusters)
         if (hasSchedule)
         {
             Assert.Equal("BackupProtectionDisputed", folder.ErrorOf("T | Register-EtcdBackupSchedule -WhatIf"));
-            folder.Succeed("T | Repair-EtcdMember -Member infra1 -WhatIf");
+            Assert.Equal("MemberAlreadyHealthy", folder.ErrorOf("T | Repair-EtcdMember -Member infra1 -WhatIf"));
             folder.Succeed("T | Register-EtcdBackupSchedule -CopyCommand ''");
         }
 

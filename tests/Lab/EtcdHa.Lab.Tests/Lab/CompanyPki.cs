@@ -22,10 +22,28 @@ internal sealed class CompanyPki
     public string Text(string file) => File.ReadAllText(Path.Combine(_folder, file));
 
     /// <summary>Copies the chain into the staging folder, without the import that would leave the root out.</summary>
-    public void StageChain()
+    public void StageChain() => Stage("chain.crt");
+
+    public void StageCa() => Stage("etcd-ca.crt");
+
+    /// <summary>Gives a cluster the chain, as if it had been built with it. etcd reads the file at its next start.</summary>
+    public void TrustRoot(IEnumerable<LabHost> hosts)
+    {
+        foreach (string staged in Directory.GetFiles(Path.Combine(_folder, "etcd-staging"), "ca.crt", SearchOption.AllDirectories))
+        {
+            File.WriteAllText(staged, Text("chain.crt"));
+        }
+
+        foreach (LabHost host in hosts)
+        {
+            host.Root($"cat > /etc/kubernetes/pki/etcd/ca.crt <<'END'\n{Text("chain.crt").TrimEnd()}\nEND");
+        }
+    }
+
+    private void Stage(string certificates)
     {
         string pki = Directory.CreateDirectory(Path.Combine(_folder, "etcd-staging/pki/etcd")).FullName;
-        File.WriteAllText(Path.Combine(pki, "ca.crt"), Text("chain.crt"));
+        File.WriteAllText(Path.Combine(pki, "ca.crt"), Text(certificates));
         File.WriteAllText(Path.Combine(pki, "ca.key"), Text("etcd-ca.key"));
     }
 

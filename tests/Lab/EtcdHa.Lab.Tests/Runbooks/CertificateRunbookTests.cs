@@ -78,8 +78,10 @@ public sealed class CertificateRunbookTests(OwnClusters clusters) : RunbookTest(
     public void Remove_the_root_of_the_company_from_a_running_cluster()
     {
         var company = new CompanyPki(Workstation.Folder);
-        company.StageChain();
+        company.StageCa();
         Install();
+        company.TrustRoot(Members.Append(ControlPlane));
+        Succeed("Restart-EtcdMember ./etcd.yaml -Confirm:$false");
         using IDisposable apiServer = StartApiServer();
         Assert.Equal("Ok", Succeed("(Get-EtcdCluster ./etcd.yaml).State.ToString()").Text());
 
