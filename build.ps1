@@ -19,7 +19,7 @@ CI        Runs Test, the core Pester tests in PowerShell 7.6, the integration te
 Soak      Runs all other tests. Needs the lab.
           The test tasks build first, write logs and junit.xml to output/test-results, and end with "N passed, N failed, N skipped".
 Approve   Updates the approved texts, the golden files and the recorded output of the runbooks. Review the diff afterwards.
-          -Part casebook updates only the statuses of the casebook, and needs no lab.
+          -Part casebook updates only the files of the casebook, and needs no lab.
           -Part surface updates only the list of what scripts can rely on, and needs no lab.
 Package   Creates the module folder output/EtcdHa/<version>, and output/EtcdHa.<version>.nupkg for Install-PSResource.
 Docs      Builds the documentation site in output/site. Fails if a link is broken.

@@ -182,7 +182,7 @@ $tiers = @{
     Soak    = [ordered] @{}
 
     Approve = [ordered] @{
-        casebook = @{ Project = "tests/$core"; Jobs = { New-XunitJob casebook $core '-class', '*.CasebookTests' } }
+        casebook = @{ Project = "tests/$core"; Jobs = { New-XunitJob casebook $core '-class', '*.Casebook*' } }
         surface  = @{ Project = "tests/$cmdlets"; Jobs = { New-XunitJob surface $cmdlets '-class', '*.PublicSurfaceTests' } }
         messages = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob messages '-trait-', 'tier=soak'; & $slowIntegration } }
         kubeadm  = @{ Needs = 'tools'; Jobs = { New-XunitJob kubeadm $core '-class', '*.RealKubeadmTests' } }
