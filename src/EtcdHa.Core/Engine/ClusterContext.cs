@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -89,7 +88,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
             bool isFailing = view.Hosts.GetValueOrDefault(member.Name) is { Stopped: null }
                 && (entry is null || !ClusterView.IsHealthy(entry));
             string log = isFailing ? await new UnhealthyReasons(Hosts).LogAsync(Topology, member, cancellationToken) : "";
-            return MemberStatuses.Determine(view, member, entry, log) with { StagingPath = StagingPath, HostName = Hosts.NameOf(member) };
+            return MemberState.Determine(view, member, entry, log) with { StagingPath = StagingPath, HostName = Hosts.NameOf(member) };
         }));
 
     /// <summary>For operations that do not need to protect the quorum. Unreachable hosts are skipped.</summary>

@@ -29,6 +29,9 @@ internal static partial class ErrorText
         }));
     }
 
+    /// <summary>Removes the end of an error message that makes sense only if a command was refused.</summary>
+    public static string AsEvidence(string text) => text.Replace(" Nothing was changed.", "", StringComparison.Ordinal).TrimEnd('.');
+
     private static CommandLine Command(string template, Effect? effects, object?[] arguments)
         => new CommandLine($"{Fill(template, arguments)}", effects).WithPaths(
             Part().Matches(template).Where(part => part.Groups["format"].Value == "path").Select(part => $"{arguments[IndexOf(part)]}"));

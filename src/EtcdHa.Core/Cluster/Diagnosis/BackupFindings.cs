@@ -1,9 +1,5 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host.BackupTimer;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -16,56 +12,9 @@ internal static class BackupFindings
     // Without a schedule, the interval is unknown. Assume daily backups, and allow twice the interval, as for scheduled backups.
     private static readonly TimeSpan MaxAge = TimeSpan.FromDays(2);
 
-    /// <summary>Returns the cluster's best verified backup on the workstation since its last restore.</summary>
-    public static EtcdBackup? NewestVerifiedBackup(ClusterFacts facts)
-    {
-        ClusterHistory history = facts.History;
-        return OwnBackups(facts).Where(b => b.IsVerified).MaxBy(b => (history.RankOf(KnownRevision.Of(b)), b.Time));
-    }
-
-    /// <summary>Returns the cluster's backups on the workstation since its last restore.</summary>
-    public static IEnumerable<EtcdBackup> OwnBackups(ClusterFacts facts)
-    {
-        string? clusterId = facts.Quorum.ClusterId;
-        if (clusterId is null && EtcdIds.AreKnown(facts.Topology))
-        {
-            clusterId = EtcdIds.Hex(EtcdIds.ClusterId(facts.Topology));
-        }
-
-        if (clusterId is null || facts.Backups is null)
-        {
-            return [];
-        }
-
-        return facts.Backups.Where(backup => backup.ClusterId == clusterId && !backup.Snapshot.IsSalvaged)
-            .Where(backup => facts.Identity.Owns(ClusterIdentity.Of(backup)) != Ownership.Foreign);
-    }
-
-    /// <summary>Returns what distinguishes a backup from those of another timeline: its hosts, its time and its size.</summary>
-    public static string Describe(EtcdBackup backup)
-    {
-        IEnumerable<string> hosts = backup.MemberAddresses ?? [backup.Source];
-        return $"hosts {string.Join(", ", hosts)}, {Describe(backup.Snapshot, backup)}";
-    }
-
-    /// <param name="backup">The backup that the snapshot is part of, if any.</param>
-    public static string Describe(EtcdSnapshot snapshot, EtcdBackup? backup)
-    {
-        // The timer does not count the keys.
-        long revision = DataPosition.Of(snapshot).Revision;
-        string size = snapshot.Keys is { } keys
-            ? new ServedData(revision, keys).ToString()
-            : string.Create(CultureInfo.InvariantCulture, $"{EtcdHealthText.Size(snapshot.Length)} at revision {revision}");
-
-        // The time of a salvage is not the age of its data.
-        return backup is null || snapshot.IsSalvaged
-            ? size
-            : string.Create(CultureInfo.InvariantCulture, $"{size}, from {backup.Time.UtcDateTime:yyyy-MM-dd HH:mm} UTC");
-    }
-
     public static IEnumerable<Finding> FindUnverifiedBackup(ClusterFacts facts)
     {
-        if (OwnBackups(facts).MaxBy(b => b.Time) is { IsVerified: false } newest)
+        if (OwnBackups.Of(facts).MaxBy(b => b.Time) is { IsVerified: false } newest)
         {
             yield return new Finding(
                 BackupUnverified, Warning, null, $"the newest backup is not verified: {newest.Path}", TakeBackup(facts));
@@ -155,7 +104,7 @@ internal static class BackupFindings
             yield break;
         }
 
-        EtcdBackup? newest = NewestVerifiedBackup(facts);
+        EtcdBackup? newest = OwnBackups.NewestVerified(facts);
         if (newest is null)
         {
             yield return ReportNoBackup(facts, facts.Backups);

@@ -13,21 +13,6 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <summary>Reports what the search for causes has found, with the command that removes each cause.</summary>
 internal static class CauseFindings
 {
-    /// <summary>Checks whether the kubelet is already restarting etcd, so that starting it again cannot help.</summary>
-    public static bool IsCrashLooping(ClusterFacts facts, HostFacts host)
-        => host.Etcd.HasExited && host.Etcd.IsKubeletRunning && LastErrorsOf(facts, host.Member).Length > 0;
-
-    /// <summary>Checks whether a known cause keeps a member down.</summary>
-    public static bool IsExplained(ClusterFacts facts, EtcdMember member)
-    {
-        if (facts.Causes.StoppingCauseOf(member) is not null)
-        {
-            return true;
-        }
-
-        return facts.HostOf(member) is { } host && DuplicateManifestFindings.StopsEtcd(host);
-    }
-
     public static IEnumerable<Finding> FindCausesOfDownMembers(ClusterFacts facts) => facts.Causes.Causes
         .Where(cause => cause.Stops.Count > 0 && !IsDueToExpiredCertificate(facts, cause))
         .Select(cause => Report(facts, cause, facts.HasQuorum ? Warning : Critical));
@@ -53,7 +38,7 @@ internal static class CauseFindings
                         + "A running etcd overwrites that cluster");
             }
 
-            bool hasOtherCause = IsExplained(facts, host.Member) || host.Etcd.ReadFailure is not null;
+            bool hasOtherCause = DownMembers.IsExplained(facts, host.Member) || host.Etcd.ReadFailure is not null;
             if (!hasOtherCause && DescribeDamage(facts, host) is { } evidence)
             {
                 yield return new Finding(DataDamaged, facts.HasQuorum ? Warning : Critical, host.Member.Name, evidence) { IsCause = true };
@@ -61,12 +46,10 @@ internal static class CauseFindings
         }
     }
 
-    private static string LastErrorsOf(ClusterFacts facts, EtcdMember member) => facts.Causes.ExaminationOf(member)?.LastErrors ?? "";
-
     // Returns null if neither the verification of the database nor etcd's log shows damage.
     private static string? DescribeDamage(ClusterFacts facts, HostFacts host)
     {
-        string errors = LastErrorsOf(facts, host.Member);
+        string errors = DownMembers.LastErrorsOf(facts, host.Member);
         if (host.VerifiedOwn(facts.Topology)?.Damage is { } damage)
         {
             string quote = errors.Length > 0 ? $" (etcd's log: {errors})" : "";

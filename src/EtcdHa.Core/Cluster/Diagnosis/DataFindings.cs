@@ -72,7 +72,7 @@ internal static class DataFindings
             yield return new Finding(
                 BackupOfCopy, Info, null,
                 $"{Path.GetFileName(best.Path)} is from a restored copy of this cluster, {origin}: "
-                    + $"{BackupFindings.Describe(best.Backup!)}. A restore uses that copy only if you name the file");
+                    + $"{BackupText.Describe(best.Backup!)}. A restore uses that copy only if you name the file");
         }
     }
 

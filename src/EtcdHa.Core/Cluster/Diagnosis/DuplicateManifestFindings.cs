@@ -4,6 +4,7 @@ using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.Files;
 using static EtcdHa.Core.Transport.Shell.PosixShell;
+using static EtcdHa.Core.Cluster.Diagnosis.DuplicateManifests;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
@@ -17,11 +18,6 @@ internal static class DuplicateManifestFindings
 
     public static IEnumerable<Finding> FindOtherDuplicates(ClusterFacts facts)
         => facts.OwnHosts.Where(host => HasDuplicate(host) && !StopsEtcd(host)).Select(host => Report(facts, host));
-
-    public static bool StopsEtcd(HostFacts host) => HasDuplicate(host) && host.Etcd.HasExited && host.Etcd.IsKubeletRunning;
-
-    // Without etcd.yaml, the other file is the member's only manifest.
-    private static bool HasDuplicate(HostFacts host) => host.Etcd.Manifest is not null && host.OtherEtcdManifests.Count > 0;
 
     private static Finding Report(ClusterFacts facts, HostFacts host)
     {

@@ -36,7 +36,7 @@ internal static class EffectRule
             return [step.Blocked(undecided)];
         }
 
-        if (step.Has(Effect.DeletesKeys) && BackupFindings.NewestVerifiedBackup(facts) is null)
+        if (step.Has(Effect.DeletesKeys) && OwnBackups.NewestVerified(facts) is null)
         {
             Proposal backup = facts.Commands.Backup("Take a backup.") with
             {

@@ -10,7 +10,7 @@ internal sealed record Finding
         Id = id;
         Severity = severity;
         Members = member is null ? [] : [member];
-        Evidence = TerminalText.Line(AsEvidence(evidence), TerminalText.MaxSentence);
+        Evidence = TerminalText.Line(ErrorText.AsEvidence(evidence), TerminalText.MaxSentence);
         Steps = [.. steps];
     }
 
@@ -45,9 +45,6 @@ internal sealed record Finding
     /// <summary>Reports an exception in the diagnosis itself, which must cost no other finding.</summary>
     public static Finding ReportDefect(string consequence, Exception error) => new(
         EtcdFindingId.CheckFailed, EtcdFindingSeverity.NotChecked, null, $"{consequence}, because of a defect in EtcdHa: {error.Message}");
-
-    /// <summary>Removes the end of an error message that makes sense only if a command was refused.</summary>
-    public static string AsEvidence(string text) => text.Replace(" Nothing was changed.", "", StringComparison.Ordinal).TrimEnd('.');
 }
 
 /// <summary>Makes the steps of later findings wait until a finding is resolved.</summary>

@@ -147,8 +147,8 @@ internal static class KubeadmConfigFindings
     }
 
     private static bool ExitsWithoutCause(ClusterFacts facts, HostFacts host)
-        => CauseFindings.IsCrashLooping(facts, host)
-            && !CauseFindings.IsExplained(facts, host.Member)
+        => DownMembers.IsCrashLooping(facts, host)
+            && !DownMembers.IsExplained(facts, host.Member)
             && StartVerdict.HasUsableData(facts, host.Member);
 
     // Returns the flags with the values that the file has, and that etcd does not have.

@@ -53,23 +53,6 @@ internal static class LocalStateFindings
         }
     }
 
-    /// <summary>Returns the other cluster on the hosts if it may be this one: it has no UID, or has had the same ID and CA.</summary>
-    public static ClusterIdentity? UnconfirmedCluster(ClusterFacts facts)
-    {
-        if (!facts.Topology.Members.All(member => RunsOtherClusterUnderOwnName(facts, member)))
-        {
-            return null;
-        }
-
-        return facts.Hosts
-            .Where(host => host.ClusterId is not null)
-            .FirstOrDefault(host => facts.OwnerOf(host) == Ownership.Unknown || facts.Identity.HasSameIdAndCa(host.Identity))
-            ?.Identity;
-    }
-
-    private static bool RunsOtherClusterUnderOwnName(ClusterFacts facts, EtcdMember member)
-        => facts.IsForeign(member) && facts.HostOf(member)?.Etcd.Settings?["name"] == member.Name;
-
     private static Finding? FindOtherIdentity(ClusterFacts facts)
     {
         List<string> differences = IdentityDifferences(facts);
@@ -129,7 +112,7 @@ internal static class LocalStateFindings
 
     private static Finding? FindClusterRestoredByHand(ClusterFacts facts)
     {
-        if (UnconfirmedCluster(facts) is not { } found)
+        if (OtherCluster.Unconfirmed(facts) is not { } found)
         {
             return null;
         }

@@ -48,17 +48,6 @@ internal static class MemberFindings
         return topologyDescribesManifest && NextStartRule.WithNewManifest(host.HostName, facts.Topology, host.Member, host.Etcd) is null;
     }
 
-    /// <summary>Checks whether a member has no fault of its own, and only waits for the others.</summary>
-    public static bool AwaitsQuorum(ClusterFacts facts, EtcdMember member)
-    {
-        if (facts.HasQuorum || !facts.Runs(member) || facts.IsRouteBlocked(member))
-        {
-            return false;
-        }
-
-        return facts.Topology.Members.Any(other => !facts.Runs(other) || CauseFindings.IsExplained(facts, other));
-    }
-
     // Members that only need to be started come before the repairs, because a repair needs all other voters to be healthy.
     private static int RankOf(Finding finding)
     {
@@ -283,7 +272,7 @@ internal static class MemberFindings
     {
         HostFacts? host = facts.HostOf(member);
         bool lacksManifest = HostKind.Of(facts.Topology).HasStaticPod && host is { IsInstalled: false };
-        if (lacksManifest || AwaitsQuorum(facts, member) || CauseFindings.IsExplained(facts, member))
+        if (lacksManifest || DownMembers.AwaitsQuorum(facts, member) || DownMembers.IsExplained(facts, member))
         {
             return "";
         }
@@ -405,7 +394,7 @@ internal static class MemberFindings
 
         // The evidence already quotes the log, and the checks have found no cause. So a repair comes first, if it loses no data.
         Condition staysSilent = Questions.MemberStaysSilent.About(member);
-        bool crashesWithoutCause = CauseFindings.IsCrashLooping(facts, host) && !CauseFindings.IsExplained(facts, member);
+        bool crashesWithoutCause = DownMembers.IsCrashLooping(facts, host) && !DownMembers.IsExplained(facts, member);
         if (crashesWithoutCause && first.Kind == EtcdActionKind.Inspect && !facts.WithOnlyCopy([member]).Any())
         {
             return [Replace(facts, member), first.If(staysSilent)];
@@ -428,7 +417,7 @@ internal static class MemberFindings
             return facts.Commands.InstallManifest(host.Member);
         }
 
-        if (CauseFindings.IsCrashLooping(facts, host))
+        if (DownMembers.IsCrashLooping(facts, host))
         {
             return Proposals.ReadLog(host.Member);
         }

@@ -278,7 +278,7 @@ internal static class Planner
         IEnumerable<Proposal> open = symptom.Steps.Where(
             step => step.Members.Count == 0 || !StartsOrInspectsOnly(step, member => stopped.Contains(member.Name)));
         symptom = symptom with { Steps = [.. open] };
-        bool awaitsQuorum = facts.Topology.Members.Any(m => symptom.Members.Contains(m.Name) && MemberFindings.AwaitsQuorum(facts, m));
+        bool awaitsQuorum = facts.Topology.Members.Any(m => symptom.Members.Contains(m.Name) && DownMembers.AwaitsQuorum(facts, m));
         return awaitsQuorum && symptom.CausedBy is null ? symptom with { CausedBy = outage?.Id } : symptom;
     }
 

@@ -154,7 +154,7 @@ internal sealed record Proposal(Message Description, CmdletCall? Cmdlet)
         if (Blocker is not null)
         {
             // A blocked step shows no command that could be pasted.
-            string blocker = TerminalText.Line(Finding.AsEvidence(Blocker.Trim()), TerminalText.MaxSentence);
+            string blocker = TerminalText.Line(ErrorText.AsEvidence(Blocker.Trim()), TerminalText.MaxSentence);
             string task = action.Task.Summary("").TrimEnd();
             return action with { Blocker = blocker, Task = task, Details = Message.Empty, Sequel = Message.Empty };
         }

@@ -357,7 +357,7 @@ internal sealed class Proposals(ClusterFacts facts)
         => [ReadLogOfJoining(members), OnCluster("Finish the installation.", "Install-EtcdCluster", Install).As(EtcdActionKind.Start)];
 
     public Proposal ReadLogOfJoining(params IEnumerable<EtcdMember> members)
-        => ReadLog([.. members.Where(member => facts.HostOf(member) is { } host && CauseFindings.IsCrashLooping(facts, host))])
+        => ReadLog([.. members.Where(member => facts.HostOf(member) is { } host && DownMembers.IsCrashLooping(facts, host))])
             .Noting($"The cause is often a value in {Settings}.");
 
     /// <summary>Returns kubeadm's commands that replace some certificates of a node. They help only with stacked etcd.</summary>

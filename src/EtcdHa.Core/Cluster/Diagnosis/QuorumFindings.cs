@@ -391,7 +391,7 @@ internal static class QuorumFindings
 
     private static IEnumerable<EtcdMember> MembersWithUninspectedData(ClusterFacts facts, HostFacts[] intact)
         => facts.OwnHosts.Except(intact)
-            .Where(host => MemberStatuses.IsDataUninspected(facts.View, host.Member, host.Etcd))
+            .Where(host => MemberState.IsDataUninspected(facts.View, host.Member, host.Etcd))
             .Select(host => host.Member);
 
     private static Proposal[] ReconnectUnreachableHosts(ClusterFacts facts)
@@ -481,7 +481,7 @@ internal static class QuorumFindings
         HostFacts[] needManifest = [.. down.Where(host => !host.IsInstalled || MemberFindings.CanResetManifest(facts, host))];
         HostFacts[] haveManifest = [.. down.Except(needManifest)];
         HostFacts[] needKubelet = [.. haveManifest.Where(host => !host.Etcd.IsKubeletRunning)];
-        HostFacts[] crashLooping = [.. haveManifest.Where(host => CauseFindings.IsCrashLooping(facts, host))];
+        HostFacts[] crashLooping = [.. haveManifest.Where(host => DownMembers.IsCrashLooping(facts, host))];
         HostFacts[] needStart = [.. haveManifest.Except(needKubelet).Except(crashLooping)];
         return
         [

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Logs;
+using static EtcdHa.Core.Cluster.Diagnosis.RecentLogs;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -38,26 +39,6 @@ internal static class RecentLogFindings
         findings.AddRange(FindMissingLogs(facts));
         return findings;
     }
-
-    /// <summary>Returns the members whose metrics are worth the time to read them.</summary>
-    public static EtcdMember[] MembersToMeasure(ClusterFacts facts) =>
-    [
-        .. LogsOfHealthyMembers(facts)
-            .Where(one => one.Log.Of(LogEventKind.SlowSync).Any() || FrequentWarningsIn(facts, one.Log).Any())
-            .Select(one => one.Member),
-    ];
-
-    private static IEnumerable<(EtcdMember Member, RecentLog Log)> LogsOfHealthyMembers(ClusterFacts facts) => facts.OwnHosts
-        .Where(host => host.RecentLog is not null && facts.IsHealthy(host.Member))
-        .Select(host => (host.Member, host.RecentLog!));
-
-    private static IEnumerable<RecentLog> AllLogs(ClusterFacts facts) => facts.OwnHosts.Select(host => host.RecentLog).OfType<RecentLog>();
-
-    private static IEnumerable<LogEvent> AllEvents(ClusterFacts facts, params LogEventKind[] kinds)
-        => AllLogs(facts).SelectMany(log => log.Of(kinds));
-
-    // Returns the shortest undisturbed period of all hosts; zero without a log.
-    private static TimeSpan UndisturbedPeriod(ClusterFacts facts) => AllLogs(facts).Select(log => log.Undisturbed).DefaultIfEmpty().Min();
 
     private static string DescribeCount(int count) => count >= RecentLog.MaxOfKind ? $"at least {count} times" : $"{count} times";
 
@@ -142,7 +123,7 @@ internal static class RecentLogFindings
             // An unknown client is only a note, and so is a failure that another finding reports.
             EtcdMember? member = facts.Topology.Members.FirstOrDefault(one => one.Address == address);
             bool isUnknownClient = member is null && apiServer is null;
-            bool isReported = apiServer?.Answers?.Works == false || (member is not null && CauseFindings.IsExplained(facts, member));
+            bool isReported = apiServer?.Answers?.Works == false || (member is not null && DownMembers.IsExplained(facts, member));
             string name = member?.Name ?? apiServer?.Host ?? address;
             Proposal list = Proposals.Inspect("List the certificates.", "Get-EtcdCertificate") with
             {
@@ -212,23 +193,6 @@ internal static class RecentLogFindings
                     Proposals.ReadLog(member) with { Description = "Read etcd's log." });
             }
         }
-    }
-
-    private static IEnumerable<string> FrequentWarningsIn(ClusterFacts facts, RecentLog log)
-    {
-        // While one member is down, the others keep warning about it. So only the time since the last member became ready counts.
-        if (!facts.Topology.Members.All(facts.IsHealthy))
-        {
-            return [];
-        }
-
-        TimeSpan maxAge = AllEvents(facts, LogEventKind.Ready).Select(ready => ready.Age - RecentLog.Settling)
-            .Append(UndisturbedPeriod(facts)).Min();
-        return log.Of(LogEventKind.Warning)
-            .Where(warning => warning.Age < maxAge)
-            .GroupBy(warning => warning.Value)
-            .Where(same => same.Count() >= RecentLog.MaxOfKind)
-            .Select(same => same.Key);
     }
 
     private static IEnumerable<Finding> FindMissingLogs(ClusterFacts facts)

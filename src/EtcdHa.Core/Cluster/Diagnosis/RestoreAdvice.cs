@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
@@ -63,11 +64,6 @@ internal static class RestoreAdvice
         };
         return facts.Commands.Restore(description, LimitToRemainingHosts(facts, source), replacesRunning);
     }
-
-    /// <summary>Returns the writes that a restore from a member loses, as the words after "You lose".</summary>
-    public static string LossOf(HostFacts survivor) => survivor.MayHaveUnsavedWrites
-        ? $"writes that had not reached the database of {survivor.Member}, including any in its write-ahead log"
-        : $"writes that had not reached {survivor.Member}";
 
     /// <summary>Checks whether a copy is the data that the cluster serves.</summary>
     public static bool IsInUse(ClusterFacts facts, DataCopy copy)
@@ -332,7 +328,7 @@ internal static class RestoreAdvice
 
     private static string DescribeRestore(EtcdTopology topology, SnapshotCopy copy)
     {
-        string details = BackupFindings.Describe(copy.Snapshot.Content, copy.Backup);
+        string details = BackupText.Describe(copy.Snapshot.Content, copy.Backup);
         if (copy.Backup is { HasLeader: false })
         {
             details += ", taken without a leader";
@@ -381,7 +377,7 @@ internal static class RestoreAdvice
     private static Proposal UseNewHosts(ClusterFacts facts)
     {
         Proposal step = facts.Topology.ManagedBy == EtcdManager.EtcdHa ? SetUpNewHosts(facts) : RestoreOnNewHosts(facts);
-        return LocalStateFindings.UnconfirmedCluster(facts) is null ? step : step.If(Questions.HostsRunOtherCluster);
+        return OtherCluster.Unconfirmed(facts) is null ? step : step.If(Questions.HostsRunOtherCluster);
     }
 
     private static Proposal SetUpNewHosts(ClusterFacts facts)
@@ -419,7 +415,7 @@ internal static class RestoreAdvice
             return true;
         }
 
-        return !facts.OwnHosts.Any() || facts.OwnHosts.Any(host => MemberStatuses.IsDataUninspected(facts.View, host.Member, host.Etcd));
+        return !facts.OwnHosts.Any() || facts.OwnHosts.Any(host => MemberState.IsDataUninspected(facts.View, host.Member, host.Etcd));
     }
 
     private static Proposal AddQuestions(ClusterFacts facts, DataCopy copy, Proposal restore)
@@ -496,7 +492,7 @@ internal static class RestoreAdvice
         }
 
         HostFacts? survivor = copy is MemberCopy member ? facts.HostOf(member.Host) : null;
-        string writes = survivor is null ? "writes made since the snapshot" : LossOf(survivor);
+        string writes = survivor is null ? "writes made since the snapshot" : RestoreRule.LossOf(survivor);
 
         bool isKnownToBeBehind = copy.Relation == Relation.History && facts.History.Highest > revision;
         string upTo = isKnownToBeBehind ? $", up to at least {facts.History.Highest}" : "";

@@ -208,7 +208,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
 
         string? path = FindSnapshotPath();
         string source = DescribeSource(survivor, path);
-        string loss = survivor is null ? "writes made since the snapshot" : RestoreAdvice.LossOf(facts.HostOf(survivor)!);
+        string loss = survivor is null ? "writes made since the snapshot" : RestoreRule.LossOf(facts.HostOf(survivor)!);
         bool movesToOtherAddresses = OnlyMember is null && !CreatesClusterOf(Topology.Members);
         if (movesToOtherAddresses)
         {

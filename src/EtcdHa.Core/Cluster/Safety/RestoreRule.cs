@@ -109,6 +109,11 @@ internal static class RestoreRule
         };
     }
 
+    /// <summary>Returns the writes that a restore from a member loses, as the words after "You lose".</summary>
+    public static string LossOf(HostFacts survivor) => survivor.MayHaveUnsavedWrites
+        ? $"writes that had not reached the database of {survivor.Member}, including any in its write-ahead log"
+        : $"writes that had not reached {survivor.Member}";
+
     /// <summary>Checks whether an image's restore tool has --bump-revision. An unknown version is assumed to have it.</summary>
     public static bool CanBumpRevision(string image) => EtcdImage.VersionIn(image)
         is not ({ Major: 3, Minor: < 4 } or { Major: 3, Minor: 4, Build: < 27 } or { Major: 3, Minor: 5, Build: < 10 });

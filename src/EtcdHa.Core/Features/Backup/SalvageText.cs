@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.Snapshots.Salvage;
 
@@ -18,7 +18,7 @@ internal static class SalvageText
         EtcdSnapshot snapshot = repair.Backup.Snapshot;
         return Message.Join(
         [
-            $"Salvaged {BackupFindings.Describe(snapshot, null)} from {repair.Backup.Source}, "
+            $"Salvaged {BackupText.Describe(snapshot, null)} from {repair.Backup.Source}, "
                 + (repair.IsTreeIntact ? "through the database's own tree." : "by a scan of all pages."),
             $"Backup: {repair.Path}",
             $"Members: {snapshot.Members.Count}. Leases: {snapshot.Leases}. "

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
@@ -14,7 +13,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
     protected override ProcedurePlan Plan(ClusterView state)
     {
         // The members that are most likely to fail come last, because the first failure skips all remaining members.
-        ILookup<bool, EtcdMemberStatus> down = members.Select(m => MemberStatuses.Determine(state, m, state.Find(m), ""))
+        ILookup<bool, EtcdMemberStatus> down = members.Select(m => MemberState.Determine(state, m, state.Find(m), ""))
             .Where(m => m.State is not (EtcdMemberState.Healthy or EtcdMemberState.CatchingUp))
             .OrderBy(m => m.State switch { EtcdMemberState.Stopped => 0, EtcdMemberState.Unknown => 2, _ => 1 })
             .ToLookup(m => m.State is EtcdMemberState.Stopped or EtcdMemberState.Down or EtcdMemberState.Unknown);

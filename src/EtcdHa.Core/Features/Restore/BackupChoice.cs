@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Backup;
@@ -118,7 +117,7 @@ internal sealed record BackupChoice(string ClusterName, Func<string, CommandLine
         List<Message> choices = ["  - If you know that this is the backup to restore:" + CommandFor(backup.Path)];
         if (alternative is not null)
         {
-            choices.Add($"  - If you accept older data ({BackupFindings.Describe(alternative)}):" + CommandFor(alternative.Path));
+            choices.Add($"  - If you accept older data ({BackupText.Describe(alternative)}):" + CommandFor(alternative.Path));
         }
 
         return new EtcdStagingException(EtcdError.RestoreBackupUnreadable, backup.Path, backup.Problem, Message.Join(choices));
@@ -196,6 +195,6 @@ internal sealed record BackupChoice(string ClusterName, Func<string, CommandLine
             TimelineOrigin.Break => "After the cluster went back in time or started empty",
             _ => "The original cluster",
         };
-        return $"  - {origin}: {BackupFindings.Describe(backup)}." + CommandFor(backup.Path);
+        return $"  - {origin}: {BackupText.Describe(backup)}." + CommandFor(backup.Path);
     }
 }

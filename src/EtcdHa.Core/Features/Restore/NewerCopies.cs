@@ -156,7 +156,7 @@ internal sealed class NewerCopies(ClusterFacts facts, RestoreRequest request)
         if (copy is SnapshotCopy { Backup: { IsEncrypted: false } backup } && request.CommandWith is { } commandWith)
         {
             string origin = copy.Relation == Relation.Elsewhere ? "After a restore that may have been a real recovery" : "A newer backup";
-            return ($"{origin}: {BackupFindings.Describe(backup)}." + commandWith(copy.Path)).AsItem();
+            return ($"{origin}: {BackupText.Describe(backup)}." + commandWith(copy.Path)).AsItem();
         }
 
         return StepText.Describe(RestoreAdvice.PlanUse(facts, copy, request.RollsBack)).AsItem();

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -66,7 +65,7 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
     {
         if (request.IsSnapshotUnnamed && SourceRelation == Relation.Elsewhere)
         {
-            throw new EtcdClusterException(EtcdError.RestoreSourceIsCopy, source, context.Topology, BackupFindings.Describe(source.Backup!))
+            throw new EtcdClusterException(EtcdError.RestoreSourceIsCopy, source, context.Topology, BackupText.Describe(source.Backup!))
             {
                 Subject = context.Topology,
             };

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
@@ -282,7 +281,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
 
         // A cluster that is rolled back to a member may have another history, so its revisions do not show what is lost.
         bool isRangeKnown = revision > 0 && newest.Length > 0 && !request.RollsBack;
-        return $"all {RestoreAdvice.LossOf(host)}{(isRangeKnown ? $" (after revision {revision}{newest})" : "")}.";
+        return $"all {RestoreRule.LossOf(host)}{(isRangeKnown ? $" (after revision {revision}{newest})" : "")}.";
     }
 
     private static IEnumerable<string> VersionNotes(RestoreState state)

@@ -30,7 +30,7 @@ internal static class ClusterStatus
             Lag = DataFindings.LargestLag(facts),
             CertificateNotAfter = CertificateFindings.FirstExpiry(facts),
             IsControlPlaneChecked = facts.ControlPlane.Count > 0 && facts.ControlPlane.All(host => host.Failure is null),
-            VerifiedBackup = BackupFindings.NewestVerifiedBackup(facts)?.Time,
+            VerifiedBackup = OwnBackups.NewestVerified(facts)?.Time,
             BackupSchedule = facts.Schedule,
             Alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()],
             PendingMembers = [.. facts.Quorum.Members.Where(m => m.IsLearner || !m.HasStarted).Select(m => m.DisplayName)],

@@ -103,7 +103,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
             BackupFolder = options.BackupFolder,
             Snapshots = options.Snapshots,
         };
-        if (RecentLogFindings.MembersToMeasure(facts) is [_, ..] slow)
+        if (RecentLogs.MembersToMeasure(facts) is [_, ..] slow)
         {
             var measuring = ClusterMeasurement.RunAsync(topology, slow, hosts, etcd, TimeSpan.Zero, (_, _) => { }, clock, limit.Token);
             facts = facts with { Measurements = await FactLimits.OrAsync(measuring, _ => []) };

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host;
@@ -51,7 +50,7 @@ public sealed class MemberStatusesTests
     [Fact]
     public void The_state_follows_from_the_member_list_and_the_host() => Assert.All(Cases, row =>
     {
-        EtcdMemberStatus found = MemberStatuses.Determine(View(row.Entry, row.Host), Member, row.Entry, row.Log);
+        EtcdMemberStatus found = MemberState.Determine(View(row.Entry, row.Host), Member, row.Entry, row.Log);
 
         Assert.Equal((row.State, "infra2"), (found.State, found.Name));
         Assert.Contains(row.Log, found.Reason, StringComparison.Ordinal);
@@ -65,7 +64,7 @@ public sealed class MemberStatusesTests
     {
         EtcdQuorumMember learner = DownEntry with { Name = "2", IsLearner = true };
 
-        EtcdMemberStatus found = MemberStatuses.Determine(View(learner, Host(null)), Member, learner, log);
+        EtcdMemberStatus found = MemberState.Determine(View(learner, Host(null)), Member, learner, log);
 
         Assert.Equal(StartFailed, found.State);
         Assert.Contains(log, found.Reason, StringComparison.Ordinal);
@@ -74,7 +73,7 @@ public sealed class MemberStatusesTests
     [Fact]
     public void A_removed_member_whose_host_keeps_starting_etcd_is_reported_as_Removed()
     {
-        EtcdMemberStatus found = MemberStatuses.Determine(View(null, Host(2)), Member, null, "");
+        EtcdMemberStatus found = MemberState.Determine(View(null, Host(2)), Member, null, "");
 
         Assert.Equal((Removed, EtcdContainerState.Starting), (found.State, found.Container));
     }
@@ -84,7 +83,7 @@ public sealed class MemberStatusesTests
     [InlineData("discovery failed: member 2 has already been bootstrapped")]
     public void A_member_whose_etcd_log_shows_wiped_data_is_reported_as_DataLost(string log)
     {
-        EtcdMemberStatus found = MemberStatuses.Determine(View(DownEntry, Host(2)), Member, DownEntry, log);
+        EtcdMemberStatus found = MemberState.Determine(View(DownEntry, Host(2)), Member, DownEntry, log);
 
         Assert.Equal(DataLost, found.State);
         Assert.Contains(log, found.Reason, StringComparison.Ordinal);
@@ -95,7 +94,7 @@ public sealed class MemberStatusesTests
     {
         EtcdQuorumMember entry = DownEntry with { Name = "web", Id = "5a", Member = null, PeerUrls = ["https://10.0.0.9:2380"] };
 
-        EtcdMemberStatus found = MemberStatuses.Determine(View(entry, null), null, entry, "");
+        EtcdMemberStatus found = MemberState.Determine(View(entry, null), null, entry, "");
 
         Assert.Equal((NotInTopology, "web", "5a", null), (found.State, found.Name, found.MemberId, found.Member));
     }
@@ -108,7 +107,7 @@ public sealed class MemberStatusesTests
         ClusterView view = View(learner, Host(2));
         view = view with { Quorum = view.Quorum with { Members = [leader, learner] } };
 
-        EtcdMemberStatus found = MemberStatuses.Determine(view, Member, learner, "");
+        EtcdMemberStatus found = MemberState.Determine(view, Member, learner, "");
 
         Assert.Equal((EtcdMemberRole.Learner, 30ul, EtcdDataOwner.ThisMember), (found.Role, found.Lag, found.Data));
     }

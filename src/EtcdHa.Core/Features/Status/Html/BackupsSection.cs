@@ -11,7 +11,7 @@ internal static class BackupsSection
     private const int MaxFiles = 10;
 
     public static Markup Write(ClusterFacts facts)
-        => Section("backups", "Backups", Schedule(facts), Files([.. BackupFindings.OwnBackups(facts).OrderByDescending(b => b.Time)]));
+        => Section("backups", "Backups", Schedule(facts), Files([.. OwnBackups.Of(facts).OrderByDescending(b => b.Time)]));
 
     private static Markup Schedule(ClusterFacts facts)
     {
