@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using EtcdHa.Core.Cluster.Diagnosis;
 
 namespace EtcdHa.Core.Engine;
 
@@ -14,6 +13,9 @@ internal record RunEvents
 
     /// <summary>Receives the command that a warning leads to. The cmdlet shows it at its end, unless it would then be refused.</summary>
     public Action<FollowUp> Recommend { get; init; } = _ => { };
+
+    /// <summary>Receives a cluster that the command has built, so that the cmdlet can say what to do next.</summary>
+    public Action<NewCluster> Built { get; init; } = _ => { };
 
     /// <summary>Receives a message that the operator should read, but that is not a warning.</summary>
     public Action<Message> Notice { get; init; } = _ => { };

@@ -31,6 +31,9 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     /// <summary>The values that override this refusal, such as those of -LostMember.</summary>
     internal IReadOnlyList<string> ToConfirm { get; init; } = [];
 
+    /// <summary>What the command has found, as a type of the core, so that the status can complete the advice.</summary>
+    internal object? Evidence { get; init; }
+
     /// <summary><see cref="RecommendedAction"/> with its commands as data. An error has commands only here, never in its message.</summary>
     internal Message Advice { get; set; } = ErrorText.Of($"{errorId}.Action", arguments);
 

@@ -183,7 +183,13 @@ internal sealed class TestCluster : IAsyncDisposable
         ClusterContext context = Context(hosts, health).WithRun() with
         {
             Settings = Settings with { MayLoseQuorum = mayLoseQuorum },
-            Events = new() { Verbose = verbose ?? (_ => { }), Warning = Warnings.Enqueue, Notice = Notices.Add },
+            Events = new()
+            {
+                Verbose = verbose ?? (_ => { }),
+                Warning = Warnings.Enqueue,
+                Notice = Notices.Add,
+                Built = cluster => Notices.Add(FirstInstallation.NextSteps(cluster)),
+            },
         };
         try
         {

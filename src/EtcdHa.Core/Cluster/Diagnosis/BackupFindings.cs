@@ -73,7 +73,7 @@ internal static class BackupFindings
         {
             yield return new Finding(
                 BackupNotCopied, Warning, host.Member.Name, $"the host cannot copy its backups to other storage: {host.CopyError}",
-                FollowUps.RetryBackupCopy(facts.Commands),
+                facts.Commands.ScheduleBackups("Fix the cause, and then retry the copy."),
                 Proposals.Manual(Effect.ChangesHost, "Without that command, the backup timer retries the copy at its next run."));
         }
     }

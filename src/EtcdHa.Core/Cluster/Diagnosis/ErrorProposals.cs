@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal static class ErrorProposals
 {
     /// <summary>Returns the command that resolves an error; null if there is none.</summary>
-    public static FollowUp? FindCommand(EtcdHaException error)
+    public static Func<Proposals, Proposal>? FindCommand(EtcdHaException error)
     {
         if (error.Subject is EtcdMember member && FindCommandForMember(error.Id, member) is { } command)
         {
@@ -42,7 +42,7 @@ internal static class ErrorProposals
         }
     }
 
-    private static FollowUp? FindCommandForMember(EtcdError error, EtcdMember member) => error switch
+    private static Func<Proposals, Proposal>? FindCommandForMember(EtcdError error, EtcdMember member) => error switch
     {
         MemberStopped => commands => commands.Start(member),
         MemberAddressUnreachable => commands => AddAtNewAddress(commands, member),

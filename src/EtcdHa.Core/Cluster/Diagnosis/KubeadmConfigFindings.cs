@@ -35,22 +35,9 @@ internal static class KubeadmConfigFindings
             facts.Commands.OnControlPlane(witness, facts.Commands.UpdateApiServers()));
     }
 
-    /// <summary>Returns the configuration from which kubeadm upgrade generates a stacked member's manifest; null if unknown.</summary>
-    public static KubeadmFile? SharedFile(ClusterFacts facts)
-    {
-        if (facts.Topology.ManagedBy != EtcdManager.Kubeadm)
-        {
-            return null;
-        }
-
-        string? text = facts.ControlPlane.Where(host => host.Member is not null).Select(host => host.Answers?.Configuration)
-            .FirstOrDefault(configuration => configuration is not null);
-        return KubeadmFile.TryRead(text, "the kubeadm-config ConfigMap");
-    }
-
     public static IEnumerable<Finding> FindDifferingFlags(ClusterFacts facts)
     {
-        KubeadmFile? shared = SharedFile(facts);
+        KubeadmFile? shared = facts.SharedKubeadmFile();
         foreach (HostFacts host in facts.OwnHosts)
         {
             KubeadmFile? file = shared ?? FileOnHost(facts, host);

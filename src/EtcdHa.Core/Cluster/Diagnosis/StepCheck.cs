@@ -93,7 +93,7 @@ internal static class StepCheck
             return Refuse(facts, step, refusal);
         }
 
-        return [step.ByHand(ManagerRule.Instructions(facts, request))];
+        return [step.ByHand(ManagerRule.Instructions(facts, request, facts.SharedKubeadmFile()))];
     }
 
     private static Proposal[] BlockByOwnRefusal(Proposal step, EtcdHaException refusal)

@@ -1,11 +1,11 @@
 using System.Text.Json;
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Managers.ShellSteps;
 using static EtcdHa.Core.Transport.Shell.PosixShell;
@@ -13,7 +13,8 @@ using static EtcdHa.Core.Transport.Shell.PosixShell;
 namespace EtcdHa.Core.Cluster.Managers;
 
 /// <summary>How to do with kubeadm what EtcdHa does not do on stacked etcd. kubeadm names each member after its node.</summary>
-internal sealed class KubeadmInstructions(ClusterFacts facts)
+/// <param name="shared">The configuration in kubeadm's ConfigMap, which only the status reads; null if it is unknown.</param>
+internal sealed class KubeadmInstructions(ClusterFacts facts, KubeadmFile? shared = null)
 {
     private const string CertificateConfig = KubeadmNode.Folder + "/kubeadm-certificates.yaml";
     private const string NewFiles = KubeadmNode.Folder + "/renewal";
@@ -45,7 +46,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     {
         get
         {
-            string configured = KubeadmConfigFindings.SharedFile(facts)?.Config.DataDirectory ?? EtcdTopology.DefaultDataDirectory;
+            string configured = shared?.Config.DataDirectory ?? EtcdTopology.DefaultDataDirectory;
             return PodVolumes.Normalize(configured) != facts.Topology.DataDir;
         }
     }

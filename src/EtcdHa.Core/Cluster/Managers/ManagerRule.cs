@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Cluster.Managers;
 
@@ -52,9 +53,11 @@ internal static class ManagerRule
         => Error(facts.Topology, Instructions(facts, new UninstallRequest([member], EndsCluster: false)));
 
     /// <summary>Returns how to do an operation with the other tool.</summary>
-    public static Message Instructions(ClusterFacts facts, ChangeRequest request) => facts.Topology.ManagedBy == EtcdManager.Kubeadm
-        ? new KubeadmInstructions(facts).For(request)
-        : new SystemdInstructions(facts).For(request);
+    /// <param name="shared">The configuration in kubeadm's ConfigMap; null if it is unknown.</param>
+    public static Message Instructions(ClusterFacts facts, ChangeRequest request, KubeadmFile? shared = null)
+        => facts.Topology.ManagedBy == EtcdManager.Kubeadm
+            ? new KubeadmInstructions(facts, shared).For(request)
+            : new SystemdInstructions(facts).For(request);
 
     // No planner sees these commands, so they always keep a copy.
     private static EtcdClusterException Error(EtcdTopology topology, Message instructions)

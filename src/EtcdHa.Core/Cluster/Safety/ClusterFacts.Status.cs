@@ -5,6 +5,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
@@ -233,6 +234,19 @@ internal sealed partial record ClusterFacts
             StoredOthers = DescribeUnlistedVoters(),
             BackupHasOthers = Topology.Members.Count == 1 && Snapshots.Any(ShowsOtherMembers),
         });
+
+    /// <summary>Returns the configuration from which kubeadm upgrade generates a stacked member's manifest; null if unknown.</summary>
+    public KubeadmFile? SharedKubeadmFile()
+    {
+        if (Topology.ManagedBy != EtcdManager.Kubeadm)
+        {
+            return null;
+        }
+
+        string? text = ControlPlane.Where(host => host.Member is not null).Select(host => host.Answers?.Configuration)
+            .FirstOrDefault(configuration => configuration is not null);
+        return KubeadmFile.TryRead(text, "the kubeadm-config ConfigMap");
+    }
 
     /// <summary>
     /// Returns the peer URLs for a member that is added, or that gets another address: the one in a topology, and the further ones that

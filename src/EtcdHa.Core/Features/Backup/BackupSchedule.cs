@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
@@ -211,7 +210,7 @@ internal sealed class BackupSchedule(ClusterContext context)
     private RunEvents FailuresAsWarnings => context.Events with
     {
         HostFailed = (member, error) => context.Events.Warn(
-            $"The backup schedule could not be applied to {member}: {error.Message}", FollowUps.ApplyBackupSchedule),
+            $"The backup schedule could not be applied to {member}: {error.Message}", new FollowUp.ApplyBackupSchedule()),
     };
 
     private EtcdTopology Record(EtcdTopology current, EtcdBackupScheduleSettings? schedule)

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
@@ -84,7 +83,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
             Context.Events.Warn(
                 "The etcd hosts save the topology with each backup that they copy, and their topology lacks this change to the control "
                     + "plane.",
-                FollowUps.ApplyBackupSchedule);
+                new FollowUp.ApplyBackupSchedule());
         }
 
         foreach (EtcdClientFiles files in results.OfType<EtcdClientFiles>())

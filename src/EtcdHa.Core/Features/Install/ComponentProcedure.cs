@@ -62,7 +62,7 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
     {
         if (_end?.HasFinished == true)
         {
-            Context.Events.Notice(FirstInstallation.NextSteps(Topology, Context.StagingPath, isComplete: true, canBootstrap: false, []));
+            Context.Events.Built(new(Topology, Context.StagingPath, IsComplete: true, CanBootstrap: false, NotChecked: []));
         }
 
         return ValueTask.CompletedTask;

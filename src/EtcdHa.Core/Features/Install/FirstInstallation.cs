@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
@@ -8,9 +9,9 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>The message that ends the installation of a new cluster.</summary>
 internal static class FirstInstallation
 {
-    public static Message NextSteps(
-        EtcdTopology topology, string stagingPath, bool isComplete, bool canBootstrap, IReadOnlyList<EtcdMember> notChecked)
+    public static Message NextSteps(NewCluster cluster)
     {
+        (EtcdTopology topology, string stagingPath, bool isComplete, bool canBootstrap, IReadOnlyList<EtcdMember> notChecked) = cluster;
         var folder = new StagingFolder(stagingPath);
         string state = (isComplete, notChecked.Count) switch
         {

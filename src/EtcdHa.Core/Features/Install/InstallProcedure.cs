@@ -82,9 +82,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         _keys?.Dispose();
         if (Context.Topology.ClusterId is null && Topology.ClusterId is not null)
         {
-            Context.Events.Notice(FirstInstallation.NextSteps(
-                Topology, Context.StagingPath, _isHealthy, canBootstrap: !_isHealthy,
-                [.. request.Topology.Members.Except(request.Members)]));
+            EtcdMember[] notChecked = [.. request.Topology.Members.Except(request.Members)];
+            Context.Events.Built(new(Topology, Context.StagingPath, _isHealthy, CanBootstrap: !_isHealthy, notChecked));
         }
 
         return ValueTask.CompletedTask;

@@ -1,5 +1,4 @@
 using System.Text;
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
@@ -112,7 +111,7 @@ internal static class KeptManifests
                 $"{member}: the manifest on the host (-) differs from the topology (+).\n{TerminalText.SetOff(drift)}\n" + consequence);
             if (isKept)
             {
-                context.Events.Recommend(FollowUps.DiscardManifestEdits);
+                context.Events.Recommend(new FollowUp.DiscardManifestEdits());
             }
         }
     }

@@ -1,6 +1,6 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Maintenance;
@@ -105,7 +105,8 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         {
             string found = string.Join("; ", full.Select(d => $"{d.Member}: {EtcdHealthText.Size(d.SizeBefore)}"
                 + (d.Quota is { } quota ? $" of {EtcdHealthText.Size(quota)}" : ", quota unknown")));
-            CommandLine listUsage = Proposals.ListUsage(backupFolder: null).CommandLine(context.Topology, context.StagingPath);
+            CommandLine backup = CommandText.WithStaging(context.Topology, context.StagingPath, "Backup-EtcdCluster", "-Path './backups'");
+            CommandLine listUsage = backup.WithPaths("./backups").Append("| Test-EtcdSnapshot -Usage");
             throw new EtcdClusterException(EtcdError.DatabaseQuotaExceeded, context.Topology, found, listUsage);
         }
     }

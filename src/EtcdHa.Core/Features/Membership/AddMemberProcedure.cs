@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
@@ -29,7 +28,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember adde
         RemainingTask? bootstrapWarning = state.MembersBefore > 1 ? null : new(
             $"If member {Context.Topology.Members[0]} loses its data while it still has initial-cluster-state=new, it will start a new, "
                 + "empty cluster.",
-            FollowUps.DisableBootstrap);
+            new FollowUp.DisableBootstrap());
         return new($"Add {member} ({Context.Hosts.NameOf(member)}) to {Context.Topology}: {SizeOf(joining.Topology)}",
         [
             RecordChange(RecordOf(member)) with

@@ -1,6 +1,5 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -354,7 +353,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         void WarnNotUpdated(EtcdMember other, Exception error)
             => context.Events.Warn(
                 $"{other}: kubeadmcfg.yaml could not be updated and still has the old member list ({error.Message}).",
-                FollowUps.ApplyTopology);
+                new FollowUp.ApplyTopology());
     }
 
     private EtcdHostException? JoinRefusal(string hostName, EtcdTopology topology, EtcdMember other, HostEtcd host)

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -136,7 +135,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
 
     /// <summary>Returns the task of updating the API servers, whose hosts the topology may not list yet.</summary>
     protected RemainingTask ForApiServers(string warning) => Topology.ControlPlaneHosts().Count > 0
-        ? new(warning, FollowUps.UpdateApiServers)
+        ? new(warning, new FollowUp.UpdateApiServers())
         : new($"{warning} The topology lists no control plane hosts. If API servers use this cluster, Copy-EtcdClientFiles adds their "
             + "hosts to the topology, so that Update-EtcdExternalConfig can update them.");
 

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
@@ -31,7 +30,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
             $"The removed member {member} held the CA key, so the topology now has 'caKeyHost: none'. Back up the staging folder's key "
                 + $"file, {Context.Staging.CaKeyPath}. On the removed host, delete the copy of the key in the directories that match "
                 + $"{state.Desired.CertificatesDir}*.",
-            FollowUps.PlaceCaKey);
+            new FollowUp.PlaceCaKey());
         return new(
             $"Remove {member} from {Context.Topology} permanently: {SizeOf(state.Desired)}; API servers must "
             + $"no longer list {member.ClientUrl(Context.Topology)} in --etcd-servers"

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -403,26 +402,20 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // The cluster went on accepting writes between the snapshot and its stop.
     private void RecommendUndo(EtcdSnapshot saved, StoppedDatabase? stopped)
     {
+        FollowUp.UndoRollback undo = new(saved.Path, request, _undoCluster);
         if (stopped is null)
         {
-            string gap = $"and those between the snapshot (revision {saved.Revision}) and the stop of the members";
-            context.Events.Recommend(commands => Undo(commands, saved.Path)
-                .Discarding($"writes made since the rollback, {gap}", Questions.DataBeforeRollbackIsWanted));
+            undo = undo with { MayLackWritesAfter = saved.Revision };
         }
         else if (stopped.Revision > saved.Revision)
         {
             string folder = context.Staging.Snapshots.UndoFolder;
             string file = Path.Combine(folder, OtherDatabase.FileName(stopped.Member, stopped.Path, stopped.Revision));
-            context.Events.Recommend(_ => FollowUps.DownloadOldData(stopped.Member, stopped.Path, stopped.Revision, folder));
-            context.Events.Recommend(commands => Undo(commands, file).With("SkipHashCheck", true));
-        }
-        else
-        {
-            context.Events.Recommend(commands => Undo(commands, saved.Path));
+            context.Events.Recommend(new FollowUp.DownloadOldData(stopped.Member, stopped.Path, stopped.Revision, folder));
+            undo = undo with { Path = file, IsDatabase = true };
         }
 
-        Proposal Undo(Proposals commands, string path)
-            => commands.UndoRollback(path, _undoCluster, request.LostMembers, request.MayKeepRevision);
+        context.Events.Recommend(undo);
     }
 
     private void ReportUndoSnapshot(EtcdSnapshot saved)

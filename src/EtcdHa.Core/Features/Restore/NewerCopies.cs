@@ -1,6 +1,4 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 
@@ -69,16 +67,7 @@ internal sealed class NewerCopies(ClusterFacts facts, RestoreRequest request)
         }
 
         DataCopy[] rivals = [.. facts.Copies.Where(IsRival).DistinctBy(copy => copy.Timeline?.Name)];
-        if (rivals.Length == 0)
-        {
-            return null;
-        }
-
-        CommandLine confirmation = request.CommandWith?.Invoke(Source.Path) ?? new($"-BackupPath {CommandText.Quote(Source.Path)}");
-        return new(EtcdError.RestoreSourceNotNewest, facts.Topology, Message.Join(rivals.Select(DescribeChoice)), Source, confirmation)
-        {
-            Subject = facts.Topology,
-        };
+        return rivals.Length == 0 ? null : new RivalCopies(facts, request, Source, rivals).Refusal(copy => $"{copy}");
     }
 
     private bool IsSource(DataCopy copy) => copy switch
@@ -148,17 +137,5 @@ internal sealed class NewerCopies(ClusterFacts facts, RestoreRequest request)
     {
         bool isOnTimelineOfSource = Source?.Timeline?.Is(copy.Timeline) == true;
         return facts.MayBeFromRealRecovery(copy) && !isOnTimelineOfSource;
-    }
-
-    // A file gets the operator's own command, because that may have new addresses and other switches.
-    private Message DescribeChoice(DataCopy copy)
-    {
-        if (copy is SnapshotCopy { Backup: { IsEncrypted: false } backup } && request.CommandWith is { } commandWith)
-        {
-            string origin = copy.Relation == Relation.Elsewhere ? "After a restore that may have been a real recovery" : "A newer backup";
-            return ($"{origin}: {BackupText.Describe(backup)}." + commandWith(copy.Path)).AsItem();
-        }
-
-        return StepText.Describe(RestoreAdvice.PlanUse(facts, copy, request.RollsBack)).AsItem();
     }
 }

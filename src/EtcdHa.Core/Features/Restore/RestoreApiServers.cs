@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -305,7 +304,7 @@ internal sealed class RestoreApiServers(ClusterContext context, RestoreScope sco
             string urls = string.Join(", ", endpoints.Select(endpoint => endpoint.Url));
             context.Events.Warn(
                 $"The API server on {host} will not be restarted, because it does not use {Topology}: {urls}.",
-                FollowUps.RedirectApiServers);
+                new FollowUp.RedirectApiServers());
             return;
         }
 
@@ -401,7 +400,7 @@ internal sealed class RestoreApiServers(ClusterContext context, RestoreScope sco
 
         context.Events.Warn(
             $"kubeadm's ClusterConfiguration was not updated.{why} This matters only if kubeadm manages this control plane.",
-            FollowUps.UpdateApiServers);
+            new FollowUp.UpdateApiServers());
     }
 
     private sealed record Server(ControlPlaneHost Host, bool NeedsEndpoints, bool NeedsFiles) : IApiServer

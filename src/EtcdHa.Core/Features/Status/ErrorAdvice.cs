@@ -1,6 +1,8 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host.DataDirectory;
 using static EtcdHa.EtcdError;
@@ -42,10 +44,19 @@ internal static class ErrorAdvice
         }
     }
 
+    /// <summary>Adds the step that uses each copy to an error that lists the rivals of a restore's source.</summary>
+    public static void AddUseOfCopies(Exception error)
+    {
+        if (error is EtcdHaException { Evidence: RivalCopies rivals } refusal)
+        {
+            refusal.Advice = rivals.Refusal(copy => DescribeUse(rivals, copy)).Advice;
+        }
+    }
+
     /// <summary>Returns the text that lists the commands to which a cmdlet's warnings lead; null if none of them would help.</summary>
     public static Message? AfterWarnings(IEnumerable<FollowUp> followUps, ClusterFacts facts)
     {
-        IReadOnlyList<EtcdAction> steps = Planner.Plan(facts, followUps.Select(followUp => followUp(facts.Commands)));
+        IReadOnlyList<EtcdAction> steps = Planner.Plan(facts, followUps.Select(followUp => FollowUps.Propose(followUp, facts.Commands)));
         List<Message> lines = [.. StepText.ToItems(steps)];
         if (steps.Any(step => step.Timing == EtcdActionTiming.Blocked))
         {
@@ -64,6 +75,18 @@ internal static class ErrorAdvice
             error.Advice = "A drill needs reachable hosts that no cluster uses. Specify others in -Address, or first remove an earlier "
                 + "drill with Uninstall-EtcdCluster and that drill's topology file.";
         }
+    }
+
+    // A file gets the operator's own command, because that may have new addresses and other switches.
+    private static Message DescribeUse(RivalCopies rivals, DataCopy copy)
+    {
+        if (copy is SnapshotCopy { Backup: { IsEncrypted: false } backup } && rivals.Request.CommandWith is { } commandWith)
+        {
+            string origin = copy.Relation == Relation.Elsewhere ? "After a restore that may have been a real recovery" : "A newer backup";
+            return $"{origin}: {BackupText.Describe(backup)}." + commandWith(copy.Path);
+        }
+
+        return StepText.Describe(RestoreAdvice.PlanUse(rivals.Facts, copy, rivals.Request.RollsBack));
     }
 
     // A reinstalled host has no renamed data, and a host that was wiped by hand still has its record.

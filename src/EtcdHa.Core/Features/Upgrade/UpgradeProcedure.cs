@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
@@ -224,7 +223,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         {
             if (failed.HasChangedHost)
             {
-                Context.Events.Recommend(FollowUps.RollBackUpgrade);
+                Context.Events.Recommend(new FollowUp.RollBackUpgrade());
                 Record(hop);
             }
 
@@ -375,7 +374,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         {
             string change = Context.Staging.IsDowngrading ? "downgrade" : "upgrade";
             Context.Events.Warn(
-                $"{skipped} keeps its version. To finish the {change}, run the same command without -HoldLast.", FollowUps.RollBackUpgrade);
+                $"{skipped} keeps its version. To finish the {change}, run the same command without -HoldLast.",
+                new FollowUp.RollBackUpgrade());
             return;
         }
 

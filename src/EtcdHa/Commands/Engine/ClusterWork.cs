@@ -5,6 +5,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
@@ -110,6 +111,7 @@ internal sealed class ClusterWork(
         Recommend = _followUps.Enqueue,
         Progress = Report,
         Notice = text => pipeline.WriteHost(text, activity),
+        Built = cluster => pipeline.WriteHost(FirstInstallation.NextSteps(cluster), activity),
         Changing = phase => LastPhase = phase,
         PhaseEnded = phase => pipeline.WriteHost(phase.ToString(), activity),
         HostFailed = (member, error) =>
@@ -221,6 +223,11 @@ internal sealed class ClusterWork(
             else
             {
                 pipeline.WriteObject(e.Operation);
+            }
+
+            foreach (Failure failure in e.Failures)
+            {
+                ErrorAdvice.AddUseOfCopies(failure.Error);
             }
 
             topology = e.Operation.Topology;

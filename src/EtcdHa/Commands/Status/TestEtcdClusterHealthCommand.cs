@@ -362,7 +362,8 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
                 {
                     bool isComplete = cluster.Count(row => row.Healthy) == built.Members.Count;
                     EtcdMember[] skipped = [.. topology.Members.Except(cluster.Select(row => row.Member!))];
-                    pipeline.WriteHost(FirstInstallation.NextSteps(built, staging, isComplete, canBootstrap: true, skipped), Activity);
+                    NewCluster founded = new(built, staging, isComplete, CanBootstrap: true, skipped);
+                    pipeline.WriteHost(FirstInstallation.NextSteps(founded), Activity);
                 }
             }
             catch (EtcdHaException e)

@@ -2,13 +2,14 @@ using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Tests.Documents.Pki;
+using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
 using static EtcdHa.EtcdClusterState;
 using static EtcdHa.EtcdFindingId;
-using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
@@ -467,7 +468,7 @@ public sealed class FindingTests
     [Fact]
     public void A_warning_leads_to_its_command_if_the_command_is_allowed()
     {
-        string? steps = ErrorAdvice.AfterWarnings([FollowUps.ApplyBackupSchedule], Healthy)?.ToString();
+        string? steps = ErrorAdvice.AfterWarnings([new FollowUp.ApplyBackupSchedule()], Healthy)?.ToString();
 
         Assert.Contains($"Register-EtcdBackupSchedule '{Healthy.Topology.Path}'", steps, StringComparison.Ordinal);
     }
@@ -501,7 +502,7 @@ public sealed class FindingTests
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up], Unfinished.CaRotationElsewhere));
 
-        string? steps = ErrorAdvice.AfterWarnings([FollowUps.ApplyTopology], facts)?.ToString();
+        string? steps = ErrorAdvice.AfterWarnings([new FollowUp.ApplyTopology()], facts)?.ToString();
 
         Assert.DoesNotContain("Install-EtcdCluster", steps, StringComparison.Ordinal);
         Assert.Contains("Get-EtcdCluster", steps, StringComparison.Ordinal);
