@@ -21,7 +21,7 @@ internal static class HelpFiles
         DocPage[] references =
         [
             ErrorPage.Write(Path.Combine(root, "src/EtcdHa.Model/Errors/Errors.resx")),
-            FindingPage.Write(Path.Combine(root, "src/EtcdHa.Core/Cluster/Diagnosis/Runbooks.cs"), texts, DocSet.Load(root)),
+            FindingPage.Write(Path.Combine(root, "src/EtcdHa.Core/Status/Advice/Runbooks.cs"), texts, DocSet.Load(root)),
             TopologyPage.Write(Path.Combine(root, "src/EtcdHa.Core/Configuration/Topology/etcd-topology.schema.json")),
         ];
         var docs = DocSet.Load(root, references);

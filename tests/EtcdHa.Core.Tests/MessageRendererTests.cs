@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Management.Automation.Language;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests;

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 

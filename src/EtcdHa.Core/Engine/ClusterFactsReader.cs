@@ -1,13 +1,17 @@
 using System.Collections.Concurrent;
-using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Cluster.Causes;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using static EtcdHa.Core.Engine.FactLimits;
 

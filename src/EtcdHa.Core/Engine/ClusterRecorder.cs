@@ -1,8 +1,12 @@
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Host.BackupTimer;
-using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;

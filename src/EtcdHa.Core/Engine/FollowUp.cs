@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 
 namespace EtcdHa.Core.Engine;
 

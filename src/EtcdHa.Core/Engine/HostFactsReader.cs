@@ -1,10 +1,12 @@
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Logs;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Engine;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Engine;
 

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Staging;
 

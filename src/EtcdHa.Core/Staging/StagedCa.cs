@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;

@@ -1,4 +1,5 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.History;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Staging;

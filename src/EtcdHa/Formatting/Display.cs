@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Management.Automation.Host;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Releases;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Features.Install;
 

@@ -1,8 +1,8 @@
 using System.Management.Automation.Host;
 using EtcdHa.Async;
-using EtcdHa.Core.Cluster.Diagnosis;
-using EtcdHa.Core.Features.Backup;
-using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Features.Salvage;
+using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Views;
 
 namespace EtcdHa.Formatting;
 

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Transport.Ssh.Target;
 

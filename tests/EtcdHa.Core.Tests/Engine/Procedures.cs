@@ -1,5 +1,5 @@
 using System.Runtime.ExceptionServices;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Transport.Shell;

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Tests.Transport.Ssh;

@@ -1,5 +1,5 @@
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Staging;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Transport.Shell;
 using EtcdHa.Core.Tests.Transport.Ssh;
 using EtcdHa.Core.Transport.Shell;

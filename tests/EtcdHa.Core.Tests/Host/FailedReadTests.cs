@@ -1,11 +1,12 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Restore;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Tests.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests.Host;

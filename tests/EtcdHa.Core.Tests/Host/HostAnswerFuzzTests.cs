@@ -1,10 +1,10 @@
 using System.Text;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Transport.Ssh;
 using EtcdHa.Core.Transport.Shell;

@@ -1,12 +1,12 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Transport.Shell;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Transport.Ssh;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Connections;

@@ -1,10 +1,12 @@
-using EtcdHa.Core.Cluster.Diagnosis;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Findings;
 using EtcdHa.Core.Tests.Engine;
-using EtcdHa.Core.Tests.Features.Status;
+using EtcdHa.Core.Tests.Status;
 
 namespace EtcdHa.Core.Tests.Stored;
 

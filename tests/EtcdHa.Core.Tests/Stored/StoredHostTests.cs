@@ -1,8 +1,10 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Migration;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Stored;

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Staging;

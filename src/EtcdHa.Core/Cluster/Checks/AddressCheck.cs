@@ -1,5 +1,5 @@
 using System.Net;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 
 namespace EtcdHa.Core.Cluster.Checks;

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Checks;

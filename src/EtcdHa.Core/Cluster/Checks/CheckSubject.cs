@@ -1,6 +1,6 @@
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Cluster.Checks;
 

@@ -1,7 +1,8 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 

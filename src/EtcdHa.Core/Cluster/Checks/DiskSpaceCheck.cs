@@ -1,8 +1,7 @@
 using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Cluster.Managers;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Transport.Shell.PosixShell;
 

@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Managers;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Queries;
 
 namespace EtcdHa.Core.Cluster.Checks;
 

@@ -1,6 +1,8 @@
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 

@@ -1,9 +1,11 @@
 using System.Globalization;
 using System.Net;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 
 namespace EtcdHa.Core.Cluster.Checks;

@@ -1,9 +1,9 @@
 using System.Net;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Queries;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 
 namespace EtcdHa.Core.Cluster.Checks;

@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubelet;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Queries;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 
 namespace EtcdHa.Core.Cluster.Checks;

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

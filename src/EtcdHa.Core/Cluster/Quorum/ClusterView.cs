@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Releases;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

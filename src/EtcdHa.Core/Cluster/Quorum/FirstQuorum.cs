@@ -1,4 +1,5 @@
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

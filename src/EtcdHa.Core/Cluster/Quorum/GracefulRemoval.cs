@@ -1,5 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;

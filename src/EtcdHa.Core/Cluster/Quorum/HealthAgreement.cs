@@ -1,5 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

@@ -4,7 +4,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 using Etcdserverpb;
 using Google.Protobuf;
 

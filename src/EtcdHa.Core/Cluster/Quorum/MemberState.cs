@@ -1,5 +1,6 @@
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Logs;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;

@@ -1,6 +1,5 @@
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Etcd;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

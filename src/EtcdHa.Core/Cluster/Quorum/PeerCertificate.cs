@@ -1,6 +1,6 @@
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

@@ -1,7 +1,8 @@
 using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;

@@ -1,5 +1,7 @@
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
 using static EtcdHa.EtcdQuorumReason;
 
 namespace EtcdHa.Core.Cluster.Quorum;

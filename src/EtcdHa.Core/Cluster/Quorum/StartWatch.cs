@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Managers;
-using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Cluster.Causes;
+using EtcdHa.Core.Configuration.Text;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

@@ -1,5 +1,6 @@
-using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Cluster.Causes;
+using EtcdHa.Core.Host.Logs;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

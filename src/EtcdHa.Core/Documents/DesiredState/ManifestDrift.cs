@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.StaticPods;
 

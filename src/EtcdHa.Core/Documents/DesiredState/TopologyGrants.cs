@@ -1,4 +1,5 @@
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 

@@ -1,8 +1,8 @@
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Backup;
 

@@ -1,10 +1,11 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;

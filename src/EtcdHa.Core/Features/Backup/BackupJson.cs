@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Backup;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Backup;
 

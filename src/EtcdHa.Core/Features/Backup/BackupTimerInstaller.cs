@@ -1,7 +1,7 @@
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Backup;
 

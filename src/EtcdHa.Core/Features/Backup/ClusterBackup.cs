@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Staging;
 

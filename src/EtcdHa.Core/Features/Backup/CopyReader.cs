@@ -1,6 +1,7 @@
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;

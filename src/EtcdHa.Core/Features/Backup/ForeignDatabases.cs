@@ -1,6 +1,6 @@
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Backup;
 

@@ -1,5 +1,5 @@
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Backup;
 

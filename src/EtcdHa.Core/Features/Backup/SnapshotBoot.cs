@@ -3,10 +3,11 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Host.Logs;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Backup;

@@ -6,7 +6,9 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Certificates;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 
 namespace EtcdHa.Core.Features.CaRotation;
 

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 
 namespace EtcdHa.Core.Features.CaRotation;
 

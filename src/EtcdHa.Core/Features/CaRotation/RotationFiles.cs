@@ -1,8 +1,8 @@
 using System.Text;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 

@@ -27,7 +27,7 @@ internal sealed record RotationState
     /// <inheritdoc cref="Staging.StagedRotation.WasLockedOut"/>
     public bool WasLockedOut { get; init; }
 
-    /// <summary>Whether the members reject all clients, and only a new CA helps. See <see cref="Cluster.Safety.CaLockout"/>.</summary>
+    /// <summary>Whether the members reject all clients, and only a new CA helps. See <see cref="Cluster.Rules.CaLockout"/>.</summary>
     public bool IsLockedOut { get; init; }
 
     /// <summary>The clients that are connected to etcd, but are neither listed in the topology nor specified with -KnownClient.</summary>

@@ -1,12 +1,13 @@
 using System.Globalization;
 using System.Text;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.ControlPlane;

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 

@@ -1,6 +1,5 @@
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 

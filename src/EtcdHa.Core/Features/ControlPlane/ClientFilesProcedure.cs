@@ -2,9 +2,9 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Ssh.Target;
 

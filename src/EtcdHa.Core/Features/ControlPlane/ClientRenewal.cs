@@ -1,11 +1,12 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 

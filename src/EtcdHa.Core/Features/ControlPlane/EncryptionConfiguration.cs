@@ -1,5 +1,5 @@
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.ControlPlane;

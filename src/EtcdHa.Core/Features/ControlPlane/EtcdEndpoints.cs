@@ -1,9 +1,10 @@
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.ControlPlane;

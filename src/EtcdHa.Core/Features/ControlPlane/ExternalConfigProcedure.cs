@@ -1,6 +1,6 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Kubeadm;
 
 namespace EtcdHa.Core.Features.ControlPlane;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.ControlPlane;

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 

@@ -1,12 +1,14 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Import;

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Features.Import;

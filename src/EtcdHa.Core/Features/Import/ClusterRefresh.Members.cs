@@ -1,9 +1,11 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Import;
 

@@ -3,7 +3,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Import;
 

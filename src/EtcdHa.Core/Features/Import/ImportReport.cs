@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Staging;

@@ -1,5 +1,5 @@
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Import;

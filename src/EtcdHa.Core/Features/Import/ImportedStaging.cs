@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Import;

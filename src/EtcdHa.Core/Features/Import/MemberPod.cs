@@ -1,8 +1,8 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Import;
 

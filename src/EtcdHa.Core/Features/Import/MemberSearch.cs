@@ -1,10 +1,13 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Logs;
+using EtcdHa.Core.Host.Queries;
 
 namespace EtcdHa.Core.Features.Import;
 

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Features.Import;

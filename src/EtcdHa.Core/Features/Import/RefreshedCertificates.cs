@@ -1,6 +1,6 @@
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Import;

@@ -3,8 +3,9 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Import;
 

@@ -1,14 +1,18 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Logs;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Import;
 

@@ -1,8 +1,9 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;

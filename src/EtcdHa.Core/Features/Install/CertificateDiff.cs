@@ -2,8 +2,8 @@ using System.Text;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Features.Install;
 

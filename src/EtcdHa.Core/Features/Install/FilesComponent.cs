@@ -1,8 +1,9 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;

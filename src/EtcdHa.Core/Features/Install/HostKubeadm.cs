@@ -1,8 +1,8 @@
 using System.Text;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;

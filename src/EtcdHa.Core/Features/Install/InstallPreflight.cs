@@ -4,8 +4,10 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Preflight;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Install;
 

@@ -1,7 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;

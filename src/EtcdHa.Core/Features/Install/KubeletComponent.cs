@@ -1,7 +1,9 @@
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Install;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Features.Install;

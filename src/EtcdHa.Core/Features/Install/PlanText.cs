@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using EtcdHa.Core.Configuration.Releases;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Documents.DesiredState;
 
 namespace EtcdHa.Core.Features.Install;

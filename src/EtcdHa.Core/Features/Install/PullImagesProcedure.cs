@@ -1,8 +1,9 @@
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Install;
 

@@ -1,7 +1,7 @@
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Features.Install;
 

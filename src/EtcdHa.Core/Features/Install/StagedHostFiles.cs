@@ -1,5 +1,5 @@
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;

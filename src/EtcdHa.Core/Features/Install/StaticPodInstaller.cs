@@ -1,11 +1,13 @@
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Maintenance;

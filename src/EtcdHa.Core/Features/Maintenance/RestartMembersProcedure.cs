@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Maintenance;
 

@@ -1,5 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Engine;
 

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Membership;

@@ -1,8 +1,10 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubeadm;
@@ -11,8 +13,10 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Maintenance;
 using EtcdHa.Core.Features.Uninstall;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Membership;

@@ -1,4 +1,5 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;

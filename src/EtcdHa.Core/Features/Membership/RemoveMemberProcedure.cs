@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Membership;
 

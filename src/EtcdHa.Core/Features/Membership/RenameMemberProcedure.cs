@@ -1,5 +1,5 @@
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Membership;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Managers;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubeadm;
@@ -9,7 +8,8 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Migration;
 

@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
@@ -7,8 +6,10 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Membership;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Migration;

@@ -1,11 +1,13 @@
 using System.Net;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Membership;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Migration;
 

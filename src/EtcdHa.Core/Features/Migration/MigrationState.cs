@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Migration;
 

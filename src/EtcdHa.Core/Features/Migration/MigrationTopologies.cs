@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Managers;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host.PrintedCommands;
 
 namespace EtcdHa.Core.Features.Migration;
 

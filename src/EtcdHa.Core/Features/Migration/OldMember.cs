@@ -1,11 +1,14 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Uninstall;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Migration;

@@ -1,7 +1,9 @@
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Objects;
 

@@ -1,7 +1,7 @@
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
 
 namespace EtcdHa.Core.Features.Objects;
 

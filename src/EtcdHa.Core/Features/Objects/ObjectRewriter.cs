@@ -1,8 +1,8 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Objects;

@@ -1,7 +1,7 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using Etcdserverpb;
 using Google.Protobuf;
 using Mvccpb;

@@ -1,11 +1,13 @@
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Cluster.History;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Restore;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Objects;
 

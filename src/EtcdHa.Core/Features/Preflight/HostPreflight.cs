@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host.PrintedCommands;
 
 namespace EtcdHa.Core.Features.Preflight;
 

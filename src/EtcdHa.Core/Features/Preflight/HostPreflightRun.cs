@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Preflight;

@@ -1,5 +1,5 @@
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
 
 namespace EtcdHa.Core.Features.Preflight;
 

@@ -3,7 +3,7 @@ using System.Net;
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Preflight;

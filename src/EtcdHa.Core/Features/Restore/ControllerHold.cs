@@ -1,9 +1,12 @@
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Restore;
 

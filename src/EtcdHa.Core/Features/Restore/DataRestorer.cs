@@ -1,10 +1,10 @@
 using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Restore;

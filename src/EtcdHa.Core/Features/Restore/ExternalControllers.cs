@@ -1,7 +1,8 @@
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Restore;
 

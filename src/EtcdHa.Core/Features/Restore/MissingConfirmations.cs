@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Engine;
 using static EtcdHa.EtcdError;
 

@@ -1,4 +1,6 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 

@@ -1,7 +1,8 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Managers;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
+using EtcdHa.Core.Host.PrintedCommands;
 
 namespace EtcdHa.Core.Features.Restore;
 

@@ -1,11 +1,13 @@
-using EtcdHa.Core.Cluster.Managers;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Restore;
 

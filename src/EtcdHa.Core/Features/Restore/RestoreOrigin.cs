@@ -1,8 +1,10 @@
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Features.Restore;
 

@@ -1,4 +1,6 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
@@ -6,7 +8,7 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.DataDirectory;
 
 namespace EtcdHa.Core.Features.Restore;

@@ -1,10 +1,10 @@
 using System.Text;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Restore;
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.History;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Staging;

@@ -1,5 +1,7 @@
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
 
 namespace EtcdHa.Core.Features.Restore;
 

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Documents.Snapshots.Salvage;
+using EtcdHa.Core.Features.Salvage.Database;
 
 namespace EtcdHa.Core.Features.Restore;
 

@@ -1,8 +1,9 @@
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.PrintedCommands;
 
 namespace EtcdHa.Core.Features.Restore;
 

@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Uninstall;

@@ -1,7 +1,7 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Upgrade;
 

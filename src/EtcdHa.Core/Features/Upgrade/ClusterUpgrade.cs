@@ -3,8 +3,8 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Upgrade;
 

@@ -4,8 +4,9 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using static EtcdHa.Core.Features.Upgrade.ClusterUpgrade;
 
 namespace EtcdHa.Core.Features.Upgrade;

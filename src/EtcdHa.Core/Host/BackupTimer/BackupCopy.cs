@@ -1,9 +1,11 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.BackupTimer;

@@ -3,7 +3,9 @@ using System.Text.Json;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.BackupTimer;

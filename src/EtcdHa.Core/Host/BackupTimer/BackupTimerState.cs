@@ -2,8 +2,10 @@ using System.Globalization;
 using System.Text.Json;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Logs;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Host.BackupTimer;
 

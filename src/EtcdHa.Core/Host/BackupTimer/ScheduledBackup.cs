@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Host.BackupTimer;
 

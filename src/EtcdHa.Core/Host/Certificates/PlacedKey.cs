@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Certificates;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;

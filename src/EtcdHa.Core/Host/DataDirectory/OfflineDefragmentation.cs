@@ -1,6 +1,7 @@
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;

@@ -1,6 +1,9 @@
 using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Transport.Shell;
 

@@ -2,6 +2,7 @@ using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Queries;
 
 namespace EtcdHa.Core.Host.Files;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;

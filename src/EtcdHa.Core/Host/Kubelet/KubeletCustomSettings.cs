@@ -1,6 +1,6 @@
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubelet;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Queries;
 
 namespace EtcdHa.Core.Host.Kubelet;
 

@@ -1,5 +1,7 @@
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Documents.DesiredState;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;

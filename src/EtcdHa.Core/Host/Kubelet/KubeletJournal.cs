@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Transport.Shell;
 

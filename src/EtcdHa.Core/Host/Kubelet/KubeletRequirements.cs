@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Host.Kubelet;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Text;
 
 namespace EtcdHa.Core.Host.Logs;
 

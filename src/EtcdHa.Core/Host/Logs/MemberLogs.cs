@@ -1,5 +1,8 @@
 using System.Text;
 using EtcdHa.Core.Documents.DesiredState;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Logs;

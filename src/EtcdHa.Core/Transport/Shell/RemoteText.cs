@@ -1,5 +1,5 @@
 using System.Text;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Text;
 
 namespace EtcdHa.Core.Transport.Shell;
 

@@ -1,7 +1,7 @@
 using System.Security;
 using EtcdHa.Async;
 using EtcdHa.Completion;
-using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.Salvage;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Errors;

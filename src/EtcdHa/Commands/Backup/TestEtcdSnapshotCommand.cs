@@ -2,7 +2,7 @@ using System.Security;
 using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Ssh.Connections;

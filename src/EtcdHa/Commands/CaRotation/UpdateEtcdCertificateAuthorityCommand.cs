@@ -2,7 +2,7 @@ using System.Net;
 using System.Security;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Staging;

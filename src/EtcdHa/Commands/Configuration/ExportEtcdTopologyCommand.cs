@@ -1,5 +1,6 @@
 using EtcdHa.Async;
 using EtcdHa.Completion;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Security;
 using EtcdHa.Async;
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;

@@ -1,6 +1,6 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Transport.Ssh.Target;
 

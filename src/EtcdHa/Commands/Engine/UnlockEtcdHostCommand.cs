@@ -1,8 +1,8 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Commands;
 

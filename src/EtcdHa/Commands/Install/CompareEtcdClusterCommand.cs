@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Managers;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Staging;

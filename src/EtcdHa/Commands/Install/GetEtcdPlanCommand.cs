@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 

@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using EtcdHa.Async;
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Objects;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 

@@ -1,5 +1,5 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Features.Restore;
 
 namespace EtcdHa.Commands;

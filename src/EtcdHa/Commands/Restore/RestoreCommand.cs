@@ -1,6 +1,7 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Restore;

@@ -1,6 +1,6 @@
 using System.Security;
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;

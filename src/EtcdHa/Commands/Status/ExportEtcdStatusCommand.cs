@@ -1,8 +1,8 @@
 using System.Security;
 using EtcdHa.Async;
-using EtcdHa.Core.Features.Status;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;

@@ -1,8 +1,9 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
-using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Status.Collect;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 

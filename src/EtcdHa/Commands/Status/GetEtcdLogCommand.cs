@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using EtcdHa.Completion;
-using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host.Logs;
+using EtcdHa.Core.Status.Collect;
 using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;

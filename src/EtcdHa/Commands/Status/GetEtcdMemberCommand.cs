@@ -1,8 +1,8 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Diagnosis;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Status.Collect;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Commands;
 

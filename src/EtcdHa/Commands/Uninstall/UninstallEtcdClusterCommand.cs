@@ -1,6 +1,6 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Uninstall;
 

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Tests.Features.Preflight;
 
 namespace EtcdHa.Core.Tests.Cluster.Checks;

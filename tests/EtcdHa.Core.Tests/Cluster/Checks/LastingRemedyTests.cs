@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.Kubelet;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Host;
 using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Causes;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Tests.Cluster.Diagnosis;
+using EtcdHa.Core.Tests.Status.Diagnosis;
 
 namespace EtcdHa.Core.Tests.Cluster.Checks;
 

@@ -1,7 +1,7 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdDataState;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Tests.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;

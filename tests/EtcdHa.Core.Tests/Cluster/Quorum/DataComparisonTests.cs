@@ -1,7 +1,7 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Tests.Cluster.Diagnosis;
 using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Status.Diagnosis;
 using static EtcdHa.EtcdDataState;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;

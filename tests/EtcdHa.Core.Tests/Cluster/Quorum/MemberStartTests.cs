@@ -1,7 +1,8 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Transport.Shell;

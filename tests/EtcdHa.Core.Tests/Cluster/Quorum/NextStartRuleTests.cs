@@ -1,7 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;

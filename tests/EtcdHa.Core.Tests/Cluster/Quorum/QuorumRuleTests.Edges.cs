@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
 using static EtcdHa.EtcdQuorumAction;
 using static EtcdHa.EtcdQuorumReason;
 

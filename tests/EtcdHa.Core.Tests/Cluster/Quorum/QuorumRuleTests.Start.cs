@@ -2,9 +2,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Etcd;
 using static EtcdHa.EtcdQuorumAction;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Causes;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Tests.Configuration.Topology;
 

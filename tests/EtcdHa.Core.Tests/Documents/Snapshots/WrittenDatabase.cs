@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Tests.Features.Salvage;
 using EtcdHa.Core.Tests.Staging;
 using Google.Protobuf;
 using Mvccpb;

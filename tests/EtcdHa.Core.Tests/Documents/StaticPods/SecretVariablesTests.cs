@@ -1,5 +1,6 @@
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Tests.Documents.Pki;
 

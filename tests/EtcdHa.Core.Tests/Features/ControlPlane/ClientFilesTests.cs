@@ -2,7 +2,7 @@ using System.Text;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Transport.Shell;

@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Documents.StaticPods;
 using EtcdHa.Core.Tests.Engine;

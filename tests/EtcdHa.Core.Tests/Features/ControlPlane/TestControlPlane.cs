@@ -1,6 +1,6 @@
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;

@@ -1,11 +1,14 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Import;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;

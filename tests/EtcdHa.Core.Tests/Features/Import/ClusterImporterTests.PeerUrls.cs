@@ -4,7 +4,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Import;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;

@@ -1,7 +1,8 @@
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Documents.StaticPods;
 using EtcdHa.Core.Tests.Engine;

@@ -1,7 +1,7 @@
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Transport.Shell;

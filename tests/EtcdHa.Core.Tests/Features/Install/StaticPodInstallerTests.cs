@@ -3,7 +3,7 @@ using System.Text;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Documents.StaticPods;
 using EtcdHa.Core.Tests.Host;

@@ -3,7 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Maintenance;
-using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Engine;
 using Etcdserverpb;
 using Google.Protobuf;

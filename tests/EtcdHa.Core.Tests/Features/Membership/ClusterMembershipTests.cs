@@ -4,7 +4,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Features.Membership;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Tests.Host.DataDirectory;

@@ -1,6 +1,7 @@
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Migration;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Tests.Features.Migration;
 

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.Objects;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Records;
 using Google.Protobuf;
 
 namespace EtcdHa.Core.Tests.Features.Objects;

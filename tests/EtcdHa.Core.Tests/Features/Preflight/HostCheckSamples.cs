@@ -1,7 +1,8 @@
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubelet;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Transport.Shell;

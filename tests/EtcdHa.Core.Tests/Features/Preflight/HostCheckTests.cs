@@ -4,7 +4,7 @@ using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Tests.Documents.StaticPods;
 using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
 

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Features.Preflight;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Host;
 

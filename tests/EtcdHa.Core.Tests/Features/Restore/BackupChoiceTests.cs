@@ -1,7 +1,7 @@
 using System.Globalization;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Restore;
-using EtcdHa.Core.Tests.Cluster.Diagnosis;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Tests.Status.Diagnosis;
 
 namespace EtcdHa.Core.Tests.Features.Restore;
 

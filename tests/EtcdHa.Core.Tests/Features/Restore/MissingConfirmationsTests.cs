@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Tests.Configuration.Topology;
 

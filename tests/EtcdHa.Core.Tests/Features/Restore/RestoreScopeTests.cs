@@ -1,4 +1,5 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Features.Restore;
 
 namespace EtcdHa.Core.Tests.Features.Restore;

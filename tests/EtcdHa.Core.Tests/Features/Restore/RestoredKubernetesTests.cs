@@ -2,7 +2,7 @@ using System.Text.Json;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Documents.StaticPods;
 using EtcdHa.Core.Tests.Features.ControlPlane;

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host.BackupTimer;

@@ -1,6 +1,6 @@
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Features.Status;
-using EtcdHa.Core.Tests.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Status.Views;
+using EtcdHa.Core.Tests.Status.Diagnosis;
 
 namespace EtcdHa.Core.Tests.Features.Uninstall;
 

@@ -1,8 +1,8 @@
-using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Uninstall;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Engine;
 

@@ -1,8 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Features.Upgrade;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Etcd;
 
 namespace EtcdHa.Core.Tests.Features.Upgrade;
 

@@ -1,10 +1,11 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Backup;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Tests.Cluster.Safety;
+using EtcdHa.Core.Host.Queries;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Tests.Cluster.History;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Transport.Shell;

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Text;
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Documents.Snapshots.Salvage;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Features.Salvage.Database;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Documents.Snapshots;
 
 namespace EtcdHa.Core.Tests.Host.DataDirectory;

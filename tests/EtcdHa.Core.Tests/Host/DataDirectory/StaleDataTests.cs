@@ -1,6 +1,6 @@
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Transport.Shell;
 

@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Kubelet;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Transport.Shell;
 

@@ -1,7 +1,8 @@
 using System.Text;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Transport.Ssh;
 using EtcdHa.Core.Transport.Shell;
 

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Host.Logs;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Tests.Transport.Ssh;
 using EtcdHa.Core.Transport.Shell;

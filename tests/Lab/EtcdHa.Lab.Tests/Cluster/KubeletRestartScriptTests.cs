@@ -86,7 +86,7 @@ public sealed class KubeletRestartScriptTests(EmptyHosts empty) : IClassFixture<
     private static (string Output, bool IsRestarted) RestartAfter(string change, Action? command = null)
     {
         const string Process = "systemctl show -p MainPID kubelet";
-        string script = File.ReadAllText($"{BuiltModule.Root}/src/EtcdHa.Core/Host/Scripts/kubelet-restart.sh");
+        string script = File.ReadAllText($"{BuiltModule.Root}/src/EtcdHa.Core/Cluster/Quorum/kubelet-restart.sh");
         string before = Host.Root($"{Start}\n{change}\n{Process}");
         command?.Invoke();
         string output = Host.Root($"set -eu\n{script}\nrestart_unless_changed");

@@ -1,0 +1,25 @@
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
+
+namespace EtcdHa.Core.Status.Facts;
+
+/// <summary>Recognizes a cluster on the topology's hosts that may be this one under another identity.</summary>
+internal static class OtherCluster
+{
+    /// <summary>Returns the other cluster on the hosts if it may be this one: it has no UID, or has had the same ID and CA.</summary>
+    public static ClusterIdentity? Unconfirmed(ClusterFacts facts)
+    {
+        if (!facts.Topology.Members.All(member => RunsOtherClusterUnderOwnName(facts, member)))
+        {
+            return null;
+        }
+
+        return facts.Hosts
+            .Where(host => host.ClusterId is not null)
+            .FirstOrDefault(host => facts.OwnerOf(host) == Ownership.Unknown || facts.Identity.HasSameIdAndCa(host.Identity))
+            ?.Identity;
+    }
+
+    private static bool RunsOtherClusterUnderOwnName(ClusterFacts facts, EtcdMember member)
+        => facts.IsForeign(member) && facts.HostOf(member)?.Etcd.Settings?["name"] == member.Name;
+}

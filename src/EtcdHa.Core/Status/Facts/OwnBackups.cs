@@ -1,0 +1,34 @@
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.History;
+using EtcdHa.Core.Configuration.Topology;
+
+namespace EtcdHa.Core.Status.Facts;
+
+/// <summary>Selects the backups on the workstation that protect the cluster as it runs now.</summary>
+internal static class OwnBackups
+{
+    /// <summary>Returns the cluster's best verified backup on the workstation since its last restore.</summary>
+    public static EtcdBackup? NewestVerified(ClusterFacts facts)
+    {
+        ClusterHistory history = facts.History;
+        return Of(facts).Where(b => b.IsVerified).MaxBy(b => (history.RankOf(KnownRevision.Of(b)), b.Time));
+    }
+
+    /// <summary>Returns the cluster's backups on the workstation since its last restore.</summary>
+    public static IEnumerable<EtcdBackup> Of(ClusterFacts facts)
+    {
+        string? clusterId = facts.Quorum.ClusterId;
+        if (clusterId is null && EtcdIds.AreKnown(facts.Topology))
+        {
+            clusterId = EtcdIds.Hex(EtcdIds.ClusterId(facts.Topology));
+        }
+
+        if (clusterId is null || facts.Backups is null)
+        {
+            return [];
+        }
+
+        return facts.Backups.Where(backup => backup.ClusterId == clusterId && !backup.Snapshot.IsSalvaged)
+            .Where(backup => facts.Identity.Owns(ClusterIdentity.Of(backup)) != Ownership.Foreign);
+    }
+}

@@ -1,0 +1,97 @@
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
+using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Status.Advice;
+using static EtcdHa.Core.Transport.Shell.PosixShell;
+
+namespace EtcdHa.Core.Status.Findings;
+
+/// <summary>Diagnoses data that cannot be read. After a storage outage, a file system check usually brings all of it back.</summary>
+internal static class DiskErrorFindings
+{
+    private const int MaxFiles = 3;
+
+    public static IEnumerable<Finding> FindUnreadableData(ClusterFacts facts)
+    {
+        foreach (HostFacts host in facts.Hosts)
+        {
+            if (host.Etcd.ReadFailure is { } failure)
+            {
+                yield return new(
+                    EtcdFindingId.MemberDataUnavailable, EtcdFindingSeverity.Critical, host.Member.Name,
+                    $"{failure}. The data may be intact", StepsToRecover(facts, host, failure))
+                {
+                    Stops = facts.IsHealthy(host.Member) ? [] : [host.Member.Name],
+                };
+            }
+        }
+    }
+
+    public static IEnumerable<Finding> FindUnreadableRecordsAndBackups(ClusterFacts facts)
+    {
+        foreach (HostFacts host in facts.Hosts.Where(host => host.ReadFailures.Count > 0))
+        {
+            string failures = TerminalText.List(host.ReadFailures, MaxFiles);
+            yield return new Finding(
+                EtcdFindingId.CheckFailed, EtcdFindingSeverity.NotChecked, host.Member.Name,
+                $"the host may have backups or records of the cluster's history that this status lacks, because {failures}",
+                ReadKernelLog(host.Member).As(EtcdActionKind.Inspect));
+        }
+    }
+
+    private static Proposal ReadKernelLog(EtcdMember member) => Proposals.Shell(
+        Effect.Reads, "Read the kernel log, and fix any fault of the storage.", [member], "journalctl -k -p warning -n 30 --no-pager");
+
+    private static Proposal[] StepsToRecover(ClusterFacts facts, HostFacts host, ReadFailure failure)
+    {
+        EtcdMember member = host.Member;
+        if (facts.IsHealthy(member))
+        {
+            return [ReadKernelLog(member).As(EtcdActionKind.Inspect), StopServing(member)];
+        }
+
+        // etcd stays stopped after a reboot too, because it would start empty if the disk did not come back.
+        bool isStopped = host.Etcd.Stopped is not null && !host.Etcd.MayRun;
+        Message stop = isStopped ? Message.Empty : ShellSteps.Step("Stop etcd:", facts.Commands.StopCommands(host.Unit?.Name));
+        Proposal check = ReadKernelLog(member).Then(stop + CheckFileSystem(failure.FileSystem)) with
+        {
+            Sequel = "Then check the data, and get the command that starts etcd:" + CommandText.Status(facts.Topology, facts.Staged.Path),
+        };
+        Proposal replaceDisk = Proposals.Manual(
+            Effect.ChangesHost,
+            $"Replace the disk of {member} while etcd is stopped, or turn the host off. Get-EtcdCluster then shows the next steps.",
+            member);
+        return [check, replaceDisk.If(Questions.CauseRemains)];
+    }
+
+    // etcd answers reads from memory until its next write fails, so the quorum guard must allow the stop.
+    private static Proposal StopServing(EtcdMember member)
+    {
+        Proposal stop = Proposals.OnMembers($"Stop etcd on {member}.", "Stop-EtcdMember", new StopRequest([member])) with
+        {
+            Sequel = "Get-EtcdCluster then shows how to check the file system.",
+        };
+        Proposal withOutage = stop.AllowingQuorumLoss().After("Take a backup with Backup-EtcdCluster.");
+        return stop.OrElse(withOutage.If(Questions.OutageIsAcceptable));
+    }
+
+    // "mount -o remount,rw" succeeds after an ext4 error, and changes nothing. For XFS and Btrfs, fsck does nothing.
+    private static Message CheckFileSystem(MountedFileSystem? disk)
+    {
+        bool isExt = disk?.Type is "ext3" or "ext4";
+        bool isSystemDisk = disk?.MountPoint is "/" or "/var" or "/var/lib";
+        if (disk is null || !isExt || isSystemDisk)
+        {
+            return ShellSteps.Step(Effect.ChangesHost, "Reboot the host:", "systemctl reboot")
+                + "If the error stays, repair the file system from a rescue system.";
+        }
+
+        return ShellSteps.Step(
+            Effect.ChangesHost,
+            "If the disk itself is failing, first copy it with ddrescue. Then check the file system. If umount fails, reboot the host:",
+            ShellSteps.Shell($"umount -- {Word(disk.MountPoint)} && e2fsck -f -p -- {Word(disk.Device)}"),
+            $"mount -- {Word(disk.MountPoint)}");
+    }
+}

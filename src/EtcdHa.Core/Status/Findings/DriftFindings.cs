@@ -1,0 +1,314 @@
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.DesiredState;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Status.Advice;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Status.Findings;
+
+/// <summary>Finds hosts that differ from the topology or from each other.</summary>
+internal static class DriftFindings
+{
+    public static IEnumerable<Finding> FindDrift(ClusterFacts facts)
+    {
+        // An unfinished operation makes the hosts differ on purpose, and LocalStateFindings reports an outdated topology.
+        if (HasUnfinishedOperation(facts) || IsTopologyOutdated(facts) || !QuorumFindings.CanJudgeMembers(facts))
+        {
+            return [];
+        }
+
+        if (facts.Topology.ManagedBy != EtcdManager.EtcdHa)
+        {
+            return [.. FindDifferingSchedules(facts), .. FindDifferingSoftware(facts)];
+        }
+
+        return
+        [
+            .. FindDifferingCas(facts),
+            .. FindDifferingImages(facts),
+            .. FindDifferingSchedules(facts),
+            .. FindInvalidFiles(facts),
+            .. FindPendingChanges(facts),
+            .. FindDifferingSoftware(facts),
+        ];
+    }
+
+    /// <summary>Finds the members that are down, and share no CA with the others. Each host alone can look valid.</summary>
+    public static IEnumerable<Finding> FindMembersWithOtherCa(ClusterFacts facts)
+    {
+        EtcdMember[] members = [.. HostsWithOtherCa(facts).Select(host => host.Member)];
+        if (members.Length == 0)
+        {
+            yield break;
+        }
+
+        HostFacts usual = HostWithUsualCa(facts)!;
+        string path = members[0].PathOf(facts.Topology, KubeadmCertificates.CaCertificateFile);
+        yield return new Finding(
+            HostsDiffer, facts.HasQuorum ? Warning : Critical, null,
+            $"{path} is another CA than on {usual.Member}, so the members reject each other's certificates",
+            StepsToReplaceCa(facts, members, usual))
+        {
+            Members = [.. members.Select(member => member.Name)],
+            Stops = [.. members.Where(member => StartVerdict.HasUsableData(facts, member)).Select(member => member.Name)],
+            Runbook = Runbooks.For(PeerCertificateRejected, facts.Topology),
+        };
+    }
+
+    private static Proposal[] StepsToReplaceCa(ClusterFacts facts, EtcdMember[] members, HostFacts usual)
+    {
+        string names = Proposals.Names(members);
+        bool isStaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa && facts.TrustsStagedCa(usual) == true;
+        if (!isStaged || !(facts.Staged.HasCaKey || usual.AppliedSettings.HasCaKey))
+        {
+            string task = $"Have the CA of {usual.Member} issue the certificates of {names}. Put them and that CA's certificate on each "
+                + "of those hosts, and restart etcd there.";
+            return [Proposals.Manual(Effect.ReplacesKeys | Effect.ConnectsMembers, task, members)];
+        }
+
+        Proposal issue = new Proposal($"Issue certificates for {names} from the CA of {usual.Member}.", "New-EtcdCertificateSet")
+            .With("Member", members.Select(member => member.Name).ToArray()).With("Reissue", true);
+        if (!facts.Staged.HasCaKey)
+        {
+            return [facts.Commands.DownloadCaKey().Preparing(issue), issue.Blocked("the staging folder lacks the CA key")];
+        }
+
+        // etcd reads its CA only when it starts. Only with every host in sight is it certain that these members have no quorum.
+        Proposal stop = Proposals.OnMembers($"Stop etcd on {names}.", "Stop-EtcdMember", new StopRequest(members));
+        if (!facts.HasQuorum && HostsWithPeerCa(facts).Count() == facts.Topology.Members.Count)
+        {
+            // The command would first wait two minutes for members that never answer.
+            stop = stop.AllowingQuorumLoss().With("HealthTimeout", "10s");
+        }
+
+        Proposal copy = Proposals.OnMembers(
+            $"Replace the CA and the certificates on {names}.", "Copy-EtcdMemberFiles", new(ClusterOperation.ReplaceFiles, members));
+        return [issue, stop, copy.With("ReplaceCa", true), facts.Commands.Start(members)];
+    }
+
+    private static HostFacts[] HostsWithOtherCa(ClusterFacts facts)
+    {
+        if (HasUnfinishedOperation(facts) || HostWithUsualCa(facts)?.Ca is not { } usual)
+        {
+            return [];
+        }
+
+        return [.. HostsWithPeerCa(facts).Where(host => !facts.IsHealthy(host.Member) && !host.Ca!.Overlaps(usual))];
+    }
+
+    // A majority with one CA may have a quorum that the workstation cannot see, so it outranks the staging folder.
+    private static HostFacts? HostWithUsualCa(ClusterFacts facts)
+    {
+        HostFacts[] hosts = [.. HostsWithPeerCa(facts)];
+        return hosts.MaxBy(host => (facts.IsHealthy(host.Member), MayHaveQuorum(host), facts.TrustsStagedCa(host) == true));
+
+        bool MayHaveQuorum(HostFacts host)
+            => facts.Topology.Members.Count - hosts.Count(other => !other.Ca!.Overlaps(host.Ca!)) >= facts.Majority;
+    }
+
+    private static IEnumerable<HostFacts> HostsWithPeerCa(ClusterFacts facts)
+        => facts.Members.Where(host => host.Ca?.Document is not null && !host.Member.HasSeparatePeerCa(facts.Topology));
+
+    private static bool HasUnfinishedOperation(ClusterFacts facts)
+    {
+        bool isRotatingCa = facts.Staged.IsRotatingCa || UnfinishedRule.RecordedRotation(facts) is not null;
+        bool isRestoring = facts.OwnHosts.Any(host => host.Restore is not null || host.IsControlPlaneStopped);
+        bool isUnknown = UnfinishedRule.UnknownOperations(facts) is not null;
+        return isRotatingCa || isRestoring || isUnknown || UnfinishedRule.IsUpgrading(facts) || facts.Migration is not null;
+    }
+
+    private static bool IsTopologyOutdated(ClusterFacts facts)
+        => facts.StagingError is not null || facts.IsOtherCluster || FreshnessRule.IdentityDifferences(facts).Any();
+
+    private static IEnumerable<Finding> FindDifferingCas(ClusterFacts facts)
+    {
+        Proposal list = Proposals.Inspect("List the certificates, and find the host with the wrong CA.", "Get-EtcdCertificate");
+        return CompareHosts(facts, "the CA", facts.Members.Except(HostsWithOtherCa(facts)), CaFingerprintsOf, list);
+    }
+
+    private static string? CaFingerprintsOf(HostFacts host)
+        => host.Ca is { } ca ? string.Join(" and ", ca.Fingerprints.Order(StringComparer.Ordinal)) : null;
+
+    private static IEnumerable<Finding> FindDifferingImages(ClusterFacts facts)
+    {
+        HostFacts[] hosts = [.. facts.Members.Where(host => host.Image is not null)];
+        if (facts.Claim(hosts, host => host.Image) is not { } usual)
+        {
+            yield break;
+        }
+
+        string desired = EtcdImage.For(facts.Topology);
+        foreach (HostFacts host in hosts.Where(host => !EtcdImage.AreSame(host.Image!, desired)))
+        {
+            bool isNewer = EtcdImage.VersionIn(desired) is { } version && host.Version > version;
+            bool isLikeOtherHosts = usual.IsUndisputed && host.Image == usual.Value;
+            if (isLikeOtherHosts && isNewer)
+            {
+                // The cluster was upgraded from another workstation. LocalStateFindings reports the outdated topology.
+                continue;
+            }
+
+            string evidence = $"the manifest uses the image {TerminalText.Line(host.Image!)} instead of {desired}";
+            Proposal[] steps = isLikeOtherHosts ? RefreshOrApply(facts) : StepsForOddImage(facts, host, isNewer);
+            yield return new Finding(ImageDiffers, Warning, host.Member.Name, evidence, steps);
+        }
+    }
+
+    // A refresh ignores the image of a single host, and an installation refuses to downgrade it.
+    private static Proposal[] StepsForOddImage(ClusterFacts facts, HostFacts host, bool isNewer)
+    {
+        Proposal findCause = Proposals.FindCause(host.Member);
+        if (!isNewer)
+        {
+            return [findCause, ApplyTopology(facts)];
+        }
+
+        Proposal upgrade = facts.Commands.OnCluster("Upgrade the other members too.", "Update-EtcdCluster", ClusterOperation.Upgrade)
+            .With("EtcdVersion", $"{host.Version}");
+        string image = EtcdImage.For(facts.Topology);
+        Proposal revert = Proposals.Manual(
+            Effect.CorrectsSettings, $"Set the image in {MemberItems.ManifestPath} on {host.Member} to {image}.", host.Member);
+        return [findCause, upgrade.If(Questions.MemberWasUpgraded.About(host.Member)), revert.If(Questions.ChangeIsUnwanted)];
+    }
+
+    private static IEnumerable<Finding> FindDifferingSchedules(ClusterFacts facts)
+    {
+        // If the hosts agree with each other, the topology is outdated or not applied yet. Other findings report that.
+        if (facts.Claim(facts.Members, host => host.AppliedSettings.Schedule) is not { } usual || usual.Others.Count == 0)
+        {
+            yield break;
+        }
+
+        EtcdBackupScheduleSettings? desired = facts.Topology.BackupSchedule;
+        bool contradictsMostHosts = usual.IsMajority && usual.Value != desired;
+        IEnumerable<HostFacts> oddHosts = usual.IsMajority ? usual.Others : facts.Members;
+        foreach (HostFacts host in oddHosts)
+        {
+            // BackupFindings reports a missing timer.
+            EtcdBackupScheduleSettings? own = host.AppliedSettings.Schedule;
+            if (own is null || own == desired)
+            {
+                continue;
+            }
+
+            string evidence = "the backup schedule differs from the topology and from other hosts";
+            if (own.Copy is not null && own.Copy != desired?.Copy)
+            {
+                evidence += $". It copies the backups {TopologyGrants.Describe(own.Copy)}";
+            }
+
+            Proposal overwrite = OverwriteSchedule(facts, host.Member, own).When(!contradictsMostHosts)
+                .If(Questions.ScheduleIsUnwanted.About(host.Member));
+            yield return new Finding(HostsDiffer, Warning, host.Member.Name, evidence, Proposals.FindCause(host.Member), overwrite);
+        }
+    }
+
+    private static Proposal OverwriteSchedule(ClusterFacts facts, EtcdMember member, EtcdBackupScheduleSettings own)
+    {
+        if (facts.Topology.BackupSchedule is not { } desired)
+        {
+            return Proposals.OnMembers("Remove its timer.", "Unregister-EtcdBackupSchedule", new(ClusterOperation.Auxiliary, [member]));
+        }
+
+        // An empty value removes a setting, and null keeps the topology's.
+        bool endsCopying = own.Copy is not null && desired.Copy is null;
+        bool endsEncryption = own.Copy?.EncryptionCertificate is not null && desired.Copy is { EncryptionCertificate: null };
+        var edit = new BackupScheduleEdit
+        {
+            CopyCommand = endsCopying ? "" : null,
+            EncryptionCertificate = endsEncryption ? "" : null,
+        };
+        Proposal register = facts.Commands.ScheduleBackups("Install the topology's schedule on all hosts.");
+        return register.WithRequest(register.Request! with { ScheduleEdit = edit });
+    }
+
+    private static IEnumerable<Finding> FindInvalidFiles(ClusterFacts facts)
+    {
+        foreach (EtcdFileCheck file in facts.OwnHosts.SelectMany(host => host.FileChecks).Where(file => !file.Passed))
+        {
+            yield return new Finding(
+                FileInvalid, Warning, file.Member.Name, $"{file.Path}: {string.Join("; ", file.Findings)}", StepsToFixFile(facts, file));
+        }
+    }
+
+    private static Proposal[] StepsToFixFile(ClusterFacts facts, EtcdFileCheck file)
+    {
+        bool isPlanned = facts.Drift?.Steps.Any(change => change.Member?.Name == file.Member.Name && change.Target == file.Path) == true;
+        if (isPlanned)
+        {
+            return RefreshOrApply(facts);
+        }
+
+        string task = file.IsExpected
+            ? $"Correct {file.Path} on {file.Member}."
+            : $"Delete {file.Path} on {file.Member} if it is not needed.";
+        return [Proposals.Manual(Effect.ChangesHost, task, file.Member)];
+    }
+
+    private static IEnumerable<Finding> FindPendingChanges(ClusterFacts facts)
+    {
+        if (facts.Drift is { IsEmpty: false } plan)
+        {
+            yield return new Finding(
+                ChangesPending, Warning, null, $"the hosts differ from the topology. {plan.Summary}", RefreshOrApply(facts));
+        }
+    }
+
+    private static List<Finding> FindDifferingSoftware(ClusterFacts facts)
+    {
+        Proposal alignKubelets = Proposals.Manual(Effect.ChangesHost, "Install the same kubelet version on all hosts, one host at a time.");
+        List<Finding> findings =
+            [.. CompareHosts(facts, "the kubelet version", facts.OwnHosts, host => host.Kubelet?.Version, alignKubelets)];
+
+        Proposal alignImages = Proposals.Manual(Effect.ChangesHost, "Pull the same image on all hosts, or pin its digest in the topology.");
+
+        // Each tool reports another kind of digest.
+        foreach (IGrouping<(string? Image, string? Tool), HostFacts> sameImage in
+            facts.OwnHosts.GroupBy(host => (host.Image, host.ImageDigest?.Tool)))
+        {
+            string subject = $"the digest of {sameImage.Key.Image}";
+            findings.AddRange(CompareHosts(facts, subject, sameImage, host => host.ImageDigest?.Digest, alignImages));
+        }
+
+        return findings;
+    }
+
+    // Only the operator knows whether the topology or the hosts are correct.
+    private static Proposal[] RefreshOrApply(ClusterFacts facts)
+    {
+        Proposal refresh = facts.Commands.Refresh().If(Questions.HostsWereChanged);
+        Proposal apply = ApplyTopology(facts);
+
+        // A refresh would overwrite an edit that has not been applied yet.
+        bool isEdited = facts.Drift?.Steps.Any(change => change.Target == facts.Staged.TopologyPath) == true;
+        return isEdited ? [apply, refresh] : [refresh, apply];
+    }
+
+    private static Proposal ApplyTopology(ClusterFacts facts)
+        => facts.Commands.InstallManifest(facts.Topology.Members).When(facts.IsComplete) with
+        {
+            Description = "Apply the topology to the hosts.",
+        };
+
+    // Returns one finding if the hosts have different values, and otherwise none.
+    private static IEnumerable<Finding> CompareHosts(
+        ClusterFacts facts, string subject, IEnumerable<HostFacts> hosts, Func<HostFacts, string?> valueOf, Proposal step)
+    {
+        IGrouping<string?, EtcdMember>[] groups =
+            [.. hosts.GroupBy(valueOf, host => host.Member).Where(group => !string.IsNullOrEmpty(group.Key))];
+        if (groups.Length < 2)
+        {
+            yield break;
+        }
+
+        // The finding names a member only if that member alone differs from most hosts.
+        HostClaim<HostFacts, string?> usual = facts.Claim(hosts.Where(host => valueOf(host) is not null), valueOf)!;
+        string? oddMember = usual.IsMajority && usual.Others.Count == 1 ? usual.Others[0].Member.Name : null;
+        string values = string.Join("; ", groups.Select(group => $"{group.Key} on {Proposals.Names(group)}"));
+        yield return new Finding(HostsDiffer, Warning, oddMember, $"{subject} differs between hosts: {values}", step);
+    }
+}

@@ -1,0 +1,142 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Status.Advice;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Status.Findings;
+
+/// <summary>Compares the peer URLs in etcd's member list with those of the hosts.</summary>
+internal static class PeerUrlFindings
+{
+    public static IEnumerable<Finding> FindDifferingPeerUrls(ClusterFacts facts)
+    {
+        foreach (EtcdMember member in facts.Topology.Members.Where(member => !facts.IsForeign(member)))
+        {
+            if (facts.EntryAt(member) is not { } entry)
+            {
+                continue;
+            }
+
+            MemberUrl[] listed = [.. entry.ParsedPeerUrls];
+            if (!entry.PeerUrls.Contains(member.PeerUrl(facts.Topology)))
+            {
+                yield return ReportWrongUrl(facts, member, entry);
+            }
+            else if (listed.Length == 2 && !listed[0].IsRoutable)
+            {
+                yield return new Finding(
+                    PeerUrlDiffers, Warning, member.Name,
+                    $"the member's first peer URL in etcd's member list is {listed[0]}. kubeadm join uses only that URL, and then fails",
+                    UpdateUrl(facts, member, entry));
+            }
+            else if (OtherAdvertisedUrls(facts, member, entry) is { } advertised)
+            {
+                yield return new Finding(
+                    PeerUrlDiffers, Info, member.Name,
+                    $"etcd's member list has {ListedUrls(entry)}, but --initial-advertise-peer-urls on the host has {advertised}. "
+                        + "The other members use the list");
+            }
+        }
+    }
+
+    // Returns the peer URLs in the host's settings if they are not those of the member list; otherwise null.
+    private static string? OtherAdvertisedUrls(ClusterFacts facts, EtcdMember member, EtcdClusterMember entry)
+    {
+        if (!facts.IsHealthy(member) || facts.HostOf(member)?.Etcd.Settings is not { } settings)
+        {
+            return null;
+        }
+
+        IReadOnlyList<MemberUrl> advertised = new PeerSettings(settings).Advertised;
+        bool differs = advertised.Count > 0 && !advertised.ToHashSet().SetEquals(entry.ParsedPeerUrls);
+        return differs ? string.Join(", ", advertised) : null;
+    }
+
+    private static Finding ReportWrongUrl(ClusterFacts facts, EtcdMember member, EtcdClusterMember entry)
+    {
+        string url = member.PeerUrl(facts.Topology);
+        PeerUrlCheck? check = facts.PeerUrls.FirstOrDefault(one => one.Member == member);
+        string evidence = $"etcd's member list has the peer URL {ListedUrls(entry)} instead of {url}";
+        if (check is { ListedLeads: true })
+        {
+            return new(PeerUrlDiffers, Info, member.Name, $"{evidence}. The listed URL leads to the member too", facts.Commands.Refresh());
+        }
+
+        if (entry.HasRoutableUrl && check?.ListedLeads is null)
+        {
+            // An address that drops packets looks like a slow member.
+            return new(
+                PeerUrlDiffers, Warning, member.Name, $"{evidence}. It is unknown whether the listed URL leads to the member",
+                Proposals.Manual(Effect.Reads, $"Check whether the other hosts reach {member} at {ListedUrls(entry)}.", member),
+                UpdateUrl(facts, member, entry).If(Questions.OldAddressIsGone).When(check?.OwnLeads == true));
+        }
+
+        evidence += ". Other hosts cannot reach the member there, so a new member may fail to join";
+        if (check is { OwnLeads: true })
+        {
+            return new(PeerUrlDiffers, Warning, member.Name, evidence, UpdateUrl(facts, member, entry));
+        }
+
+        return new(PeerUrlDiffers, Warning, member.Name, evidence, StepsForUnverifiedUrl(facts, member, entry));
+    }
+
+    private static Proposal UpdateUrl(ClusterFacts facts, EtcdMember member, EtcdClusterMember entry)
+    {
+        string url = member.PeerUrl(facts.Topology);
+        EtcdMember endpoint = facts.IsHealthy(member) ? member : facts.View.Endpoint ?? member;
+        Proposal update = Proposals.Shell(
+            $"Set the peer URL of {member} in the member list to {url} (member update). etcd keeps running.", [member],
+            ShellSteps.Step(
+                Effect.ChangesCluster, $"On {endpoint}, run:", ShellSteps.UpdateMember(facts.Topology, endpoint, entry.Id, url)));
+
+        // Some etcd releases make a learner a voter when its URL is updated.
+        if (entry.IsLearner)
+        {
+            return update.Blocked("the member is a learner, and must first be promoted or removed");
+        }
+
+        // The loopback URL may be the only sign that this node has left the others.
+        bool isInDoubt = facts.NeedsRollback || facts.ListVerdict.Doubts != MemberListDoubt.None;
+        return isInDoubt ? update.Blocked("you must first confirm the members and the data of the cluster") : update;
+    }
+
+    // The member list gets the topology's URL only after that URL is known to lead to the member.
+    private static Proposal[] StepsForUnverifiedUrl(ClusterFacts facts, EtcdMember member, EtcdClusterMember entry)
+    {
+        if (facts.AreHostsSkipped)
+        {
+            return [Proposals.Inspect($"Inspect the host of {member}, to check its peer URL.", "Get-EtcdCluster")];
+        }
+
+        string url = member.PeerUrl(facts.Topology);
+        MemberUrl listener = new("https", member.Address, member.EffectivePeerPort(facts.Topology));
+        if (facts.HostOf(member)?.Etcd.Settings is { } settings && !new PeerSettings(settings).ListensAt(listener, member.Address))
+        {
+            string edit = $"In etcd's manifest or settings on {member}, set --listen-peer-urls to {listener}, and "
+                + $"--initial-advertise-peer-urls to {url}. The peer certificate needs that address as a SAN.";
+            return [Proposals.Manual(Effect.CorrectsSettings, edit, member) with { Sequel = "Then run Get-EtcdCluster again." }];
+        }
+
+        bool isHostGone = facts.HostOf(member) is null && !facts.IsHealthy(member);
+        if (!isHostGone || facts.View.Endpoint is not { } healthy)
+        {
+            string task = $"Make sure that etcd on {member} accepts peers at {url}, and that SSH tunnels are "
+                + "allowed. Then run Get-EtcdCluster again.";
+            return [Proposals.Manual(Effect.Reads, task, member)];
+        }
+
+        // Remove-EtcdMember cannot do this, because it finds a member by its peer URL.
+        Message remove = ShellSteps.RemoveMember(facts.Topology, healthy, entry.Id);
+        return
+        [
+            Proposals.Reconnect(member),
+            Proposals.Shell($"Remove {member} from the cluster.", [member], remove).If(Questions.AreGone([member])),
+        ];
+    }
+
+    private static string ListedUrls(EtcdClusterMember entry) => string.Join(", ", entry.PeerUrls);
+}
