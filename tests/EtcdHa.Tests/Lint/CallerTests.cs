@@ -39,7 +39,7 @@ public sealed class CallerTests
     [Fact]
     public void Only_the_planner_checks_whether_a_step_can_run()
     {
-        string[] callers = CompiledCode.TypesIn("EtcdHa.Core.Cluster.Diagnosis")
+        string[] callers = CompiledCode.TypesIn("EtcdHa.Core")
             .Callers(method => (method.DeclaringType.Name, method.BareName()) is ("StepCheck", "Apply") or ("EffectRule", "Apply"));
 
         Assert.Equal(["EffectRule", "FindingMerge", "Planner"], callers);
@@ -49,9 +49,10 @@ public sealed class CallerTests
     [Fact]
     public void In_the_diagnosis_and_the_guards_only_AccessFindings_searches_in_a_string()
     {
-        string[] folders = ["Diagnosis", "Quorum", "Safety"];
+        string[] folders =
+            ["Cluster.Quorum", "Cluster.History", "Cluster.Facts", "Cluster.Rules", "Status.Facts", "Status.Advice", "Status.Findings"];
 
-        string[] callers = folders.SelectMany(folder => CompiledCode.TypesIn($"EtcdHa.Core.Cluster.{folder}")).Callers(IsStringSearch);
+        string[] callers = folders.SelectMany(folder => CompiledCode.TypesIn($"EtcdHa.Core.{folder}")).Callers(IsStringSearch);
 
         // It reads etcd's gRPC errors.
         Assert.Equal(["AccessFindings"], callers);

@@ -6,13 +6,17 @@ internal static class CoreFolders
     /// <summary>A folder may use only the folders before it. Subfolders that are not listed belong to their parent.</summary>
     public static readonly string[] Order =
     [
-        "Configuration/Yaml", "Configuration/Releases", "Configuration/Topology",
+        "Configuration/Yaml", "Configuration/Text", "Configuration/Releases", "Configuration/Topology",
         "Documents/Kubeadm", "Documents/Pki", "Documents/Kubelet", "Documents/StaticPods", "Documents/Snapshots", "Documents/DesiredState",
         "Transport/Shell", "Transport/Ssh",
-        "Host", "Cluster", "Staging", "Engine",
-        "Features/Preflight", "Features/Backup", "Features/Install", "Features/ControlPlane", "Features/Certificates",
+        "Host/Queries", "Host/Locks", "Host/Sessions", "Host/Etcd", "Host/ControlPlane", "Host/Logs", "Host/Certificates", "Host/Kubelet",
+        "Host/Records", "Host/DataDirectory", "Host/BackupTimer", "Host/Files", "Host/PrintedCommands",
+        "Cluster/Etcd", "Cluster/Checks", "Cluster/Causes", "Cluster/Quorum", "Cluster/History", "Cluster/Facts", "Cluster/Rules",
+        "Staging", "Engine",
+        "Features/Preflight", "Features/Backup", "Features/Salvage", "Features/Install", "Features/ControlPlane", "Features/Certificates",
         "Features/CaRotation", "Features/Maintenance", "Features/Uninstall", "Features/Membership", "Features/Upgrade", "Features/Restore",
-        "Features/Objects", "Features/Import", "Features/Migration", "Features/Status",
+        "Features/Objects", "Features/Import", "Features/Migration",
+        "Status/Facts", "Status/Collect", "Status/Advice", "Status/Findings", "Status/Views",
     ];
 
     private static readonly string[] Prefixes = [.. Order.Select(folder => NamespaceOf(folder) + ".")];
