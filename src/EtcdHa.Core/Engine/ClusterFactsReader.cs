@@ -431,7 +431,7 @@ internal sealed class ClusterFactsReader(
     {
         // The staged topology supplies a missing cluster ID or token. For example, a restore has no token yet, because it generates one
         // later.
-        EtcdTopology? staged = TopologyStore.FindStaged(stagingPath);
+        EtcdTopology? staged = StagedTopology.Find(stagingPath);
         EtcdTopology known = topology with
         {
             ClusterId = topology.ClusterId ?? staged?.ClusterId,
@@ -440,7 +440,7 @@ internal sealed class ClusterFactsReader(
 
             // Only a restore gets a topology whose recorded settings have not been read yet.
             BackupSchedule = Request is { Operation: ClusterOperation.Restore }
-                ? TopologyStore.WithSettings(topology, stagingPath).BackupSchedule : topology.BackupSchedule,
+                ? TopologyResolver.WithSettings(topology, stagingPath).BackupSchedule : topology.BackupSchedule,
         };
         return new(known, ReadStagingFolder(staged), [.. inspected], clock.GetUtcNow());
     }

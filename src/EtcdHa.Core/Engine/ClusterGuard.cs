@@ -123,9 +123,9 @@ internal sealed class ClusterGuard(
     /// </summary>
     public async Task FinishBookkeepingAsync(HostRun run, CancellationToken cancellationToken)
     {
-        if (IsIdentityConfirmed() && TopologyStore.LacksIdentity(topology))
+        if (IsIdentityConfirmed() && TopologyRecorder.LacksIdentity(topology))
         {
-            TopologyStore.RecordIdentity(topology, stagingPath, Topology.ClusterId!, Topology.ClusterUid!, run.Log.Warning);
+            TopologyRecorder.RecordIdentity(topology, stagingPath, Topology.ClusterId!, Topology.ClusterUid!, run.Log.Warning);
         }
 
         // The topology has a colleague's settings, so a later edit of them is the operator's own.

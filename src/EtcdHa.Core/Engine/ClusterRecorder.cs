@@ -175,7 +175,7 @@ internal static class ClusterRecorder
     /// <summary>Saves a record in the staging folder, unless it has no revision or the folder belongs to another cluster.</summary>
     public static void Stage(StagingFolder folder, ClusterRecord record)
     {
-        if (record.Revision > 0 && TopologyStore.FindStaged(folder.Path)?.ClusterUid == record.Uid)
+        if (record.Revision > 0 && StagedTopology.Find(folder.Path)?.ClusterUid == record.Uid)
         {
             folder.Files.WriteText(folder.RecordPath, $"{record}\n");
         }

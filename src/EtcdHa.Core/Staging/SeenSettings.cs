@@ -12,7 +12,7 @@ internal static class SeenSettings
     /// <summary>Does nothing unless the folder belongs to the record's cluster.</summary>
     public static void Write(StagingFolder folder, SettingsRecord record)
     {
-        if (Read(folder) != record && TopologyStore.FindStaged(folder.Path)?.ClusterUid == record.Uid)
+        if (Read(folder) != record && StagedTopology.Find(folder.Path)?.ClusterUid == record.Uid)
         {
             folder.Files.WriteText(PathIn(folder), $"{record.Line}\n");
         }

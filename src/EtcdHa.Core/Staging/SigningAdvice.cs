@@ -10,7 +10,7 @@ internal static class SigningAdvice
     /// <param name="desired">The topology as the command would leave it. The operator's file may still lack its members or SANs.</param>
     public static Message For(StagingFolder folder, EtcdTopology desired, IReadOnlyList<EtcdMember> members)
     {
-        EtcdTopology? saved = desired.Path is { } path ? TopologyFiles.TryLoad(path) : TopologyStore.FindStaged(folder.Path) ?? desired;
+        EtcdTopology? saved = desired.Path is { } path ? TopologyFiles.TryLoad(path) : StagedTopology.Find(folder.Path) ?? desired;
         return "To have an external CA sign the certificates instead, create the signing requests:"
             + (Message)Command("New-EtcdCertificateRequest", "-Reissue")
             + "Save the signed certificates in the folder ./signed, import them, and then run the refused command again:"

@@ -247,7 +247,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     private static string SignerFirst(string text, Func<string, bool> isSigner)
         => string.Concat(Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der)).OrderByDescending(isSigner));
 
-    private bool HasCluster() => TopologyStore.FindStaged(folder.Path) is { } topology && IsInUse(topology);
+    private bool HasCluster() => StagedTopology.Find(folder.Path) is { } topology && IsInUse(topology);
 
     private string FurtherCaWarning(CertificateDocument[] further, bool hasCluster)
         => $"{_certificatePath} has further CAs. {TrustedCas.Access(further)} " + (hasCluster

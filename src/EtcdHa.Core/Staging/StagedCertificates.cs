@@ -228,7 +228,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             return false;
         }
 
-        EtcdTopology? applied = TopologyStore.FindStaged(folder.Path);
+        EtcdTopology? applied = StagedTopology.Find(folder.Path);
         IReadOnlyList<AlternativeName> listed = applied?.Members.FirstOrDefault(old => old.Name == member.Name) is { } before
             ? KubeadmCertificates.LeafOf(applied, before, leaf.Profile.Name).AlternativeNames
             : [];

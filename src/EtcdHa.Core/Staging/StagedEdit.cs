@@ -63,7 +63,7 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
     {
         GeneratedFile.KubeadmConfig => KubeadmConfigWriter.Write(topology, member!),
         GeneratedFile.Manifest => EtcdManifest.Write(topology, member!),
-        _ => TopologyStore.StagedText(topology),
+        _ => StagedTopology.Text(topology),
     };
 
     /// <summary>Replaces the edited file with the one that the topology generates.</summary>
@@ -82,7 +82,7 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
         }
 
         // An operator may use this file as the topology. Its edits are then honored already.
-        bool isHonored = TopologyFiles.TryLoad(path) is { } edited && TopologyStore.AreEqual(edited, topology);
+        bool isHonored = TopologyFiles.TryLoad(path) is { } edited && TopologyComparison.AreEqual(edited, topology);
         return isHonored ? null : new(GeneratedFile.Topology, null, path, original, text);
     }
 
@@ -96,7 +96,7 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
 
         // An archive may have dropped the hidden copy. Until the cluster has started, the file is then what the staged topology generates.
         // Later commands leave older files in place, so a difference no longer shows an edit.
-        EtcdTopology staged = original is null ? TopologyStore.FindStaged(folder.Path) ?? topology : topology;
+        EtcdTopology staged = original is null ? StagedTopology.Find(folder.Path) ?? topology : topology;
         if (original is null && staged.ClusterId is not null)
         {
             return null;

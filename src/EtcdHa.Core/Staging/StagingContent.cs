@@ -9,7 +9,7 @@ internal static class StagingContent
     public static bool HasMemberKeys(string stagingPath)
     {
         var folder = new StagingFolder(stagingPath);
-        return TopologyStore.ReadStaged(stagingPath).Members.Any(
+        return StagedTopology.Read(stagingPath).Members.Any(
             member => KubeadmCertificates.LeafNames.Any(name => folder.Files.Exists(folder.KeyPath(member, name))));
     }
 

@@ -5,7 +5,7 @@ using EtcdHa.Core.Documents.Kubeadm;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>Reads, edits and exports one topology file. <see cref="TopologyStore"/> decides between the copies of a topology.</summary>
+/// <summary>Reads, edits and exports one topology file. <see cref="TopologyResolver"/> decides between the copies of a topology.</summary>
 internal static class TopologyFiles
 {
     /// <summary>Reads a topology file. Relative paths in the file are resolved against the file's folder.</summary>
@@ -138,6 +138,8 @@ internal static class TopologyFiles
             return null;
         }
     }
+
+    public static EtcdTopology? TryLoadFileOf(EtcdTopology topology) => topology.Path is null ? null : TryLoad(topology.Path);
 
     /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the file cannot be read.</exception>
     public static KubeadmConfigText LoadKubeadmConfig(string path) =>

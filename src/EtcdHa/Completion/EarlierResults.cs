@@ -29,7 +29,7 @@ internal sealed record EarlierResults(EtcdTopology Topology, string[]? Members, 
 
         var topologies = results.Select(result => (EtcdTopology)Property(result, nameof(Topology))!).ToArray();
         string?[] folders = [.. results.Select(result => Property(result, nameof(StagingPath)) as string).Distinct()];
-        if (folders.Length > 1 || !topologies.All(other => TopologyStore.AreEqual(topologies[0], other)))
+        if (folders.Length > 1 || !topologies.All(other => TopologyComparison.AreEqual(topologies[0], other)))
         {
             throw new EtcdTopologyException(EtcdError.ResultsOfSeveralClusters);
         }

@@ -49,7 +49,7 @@ public sealed class FactsTopologyTests : IAsyncDisposable
     [Fact]
     public async Task The_guard_of_a_restore_sees_the_staged_identity_and_schedule_but_no_other_setting()
     {
-        TopologyStore.WriteStaged(Staged, Staging);
+        TopologyRecorder.WriteStaged(Staged, Staging);
         ClusterGuard guard = GuardOf(new RestoreRequest(Given.Members));
 
         await guard.CheckAsync(Token);
@@ -66,7 +66,7 @@ public sealed class FactsTopologyTests : IAsyncDisposable
         await guard.CheckAsync(Token);
         Assert.Equal((null, null, null), IdentityOf(guard.Facts.Topology));
 
-        TopologyStore.WriteStaged(Staged, Staging);
+        TopologyRecorder.WriteStaged(Staged, Staging);
         _clock.Advance(TimeSpan.FromMinutes(1));
         await guard.LockedAsync(Token);
 
@@ -79,7 +79,7 @@ public sealed class FactsTopologyTests : IAsyncDisposable
     [InlineData("staged", "dead", "StagingClusterIdMismatch", "dead")]
     public async Task A_status_reports_a_mismatch_and_takes_only_the_missing_identity(string token, string? id, string error, string seenId)
     {
-        TopologyStore.WriteStaged(Staged, Staging);
+        TopologyRecorder.WriteStaged(Staged, Staging);
 
         ClusterFacts facts = await StatusOfAsync(Samples.Guide() with { InitialClusterToken = token, ClusterId = id });
 
@@ -91,12 +91,12 @@ public sealed class FactsTopologyTests : IAsyncDisposable
     [Fact]
     public async Task A_status_without_a_mismatch_sees_all_recorded_fields_and_can_name_the_staged_copy()
     {
-        TopologyStore.WriteStaged(Staged, Staging);
+        TopologyRecorder.WriteStaged(Staged, Staging);
 
         ClusterFacts facts = await StatusOfAsync(Given);
 
         Assert.Null(facts.StagingError);
-        Assert.True(TopologyStore.AreEqual(Staged, facts.Topology));
+        Assert.True(TopologyComparison.AreEqual(Staged, facts.Topology));
         Assert.Equal(new StagingFolder(Staging).TopologyPath, facts.Topology.Path);
     }
 

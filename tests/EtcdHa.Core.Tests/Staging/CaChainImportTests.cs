@@ -162,7 +162,7 @@ public sealed class CaChainImportTests : IDisposable
 
     private void StageCluster(string cas)
     {
-        TopologyStore.WriteStaged(Make.Topology() with { ClusterId = "beef" }, _staging.Path);
+        TopologyRecorder.WriteStaged(Make.Topology() with { ClusterId = "beef" }, _staging.Path);
         _staging.Files.WriteText(_staging.CaCertificatePath, cas);
     }
 

@@ -168,7 +168,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     [Fact]
     public void The_advised_download_of_the_CA_key_does_not_overwrite_the_topology_file()
     {
-        TopologyStore.WriteStaged(_topology, _staging.Path);
+        TopologyRecorder.WriteStaged(_topology, _staging.Path);
 
         string action =
             _staging.Ca.KeyMissing(_topology with { Path = _temporary["etcd.yaml"] }, Infra0, [], _topology.Members).RecommendedAction;

@@ -11,9 +11,9 @@ public sealed class StagedTopologyTests
     {
         using var folder = new TemporaryFolder();
         EtcdTopology topology = With("abc");
-        TopologyStore.WriteStaged(topology with { ClusterId = "beef" }, folder["staging"]);
+        TopologyRecorder.WriteStaged(topology with { ClusterId = "beef" }, folder["staging"]);
 
-        EtcdTopology resolved = TopologyStore.WithStaged(topology, folder["staging"]);
+        EtcdTopology resolved = TopologyResolver.WithStaged(topology, folder["staging"]);
 
         Assert.Equal("beef", resolved.ClusterId);
         Assert.Contains("--initial-cluster-state=existing", EtcdManifest.Write(resolved, resolved.Members[0]), StringComparison.Ordinal);
@@ -42,22 +42,22 @@ public sealed class StagedTopologyTests
         string staging = folder["staging"];
         if (staged != "-")
         {
-            TopologyStore.WriteStaged(With(staged), staging);
+            TopologyRecorder.WriteStaged(With(staged), staging);
         }
 
         if (result is null)
         {
-            EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => TopologyStore.WithStaged(With(given), staging));
+            EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => TopologyResolver.WithStaged(With(given), staging));
             Assert.Equal("StagingTokenMismatch", error.ErrorId);
             Wording.Approve(error.Message);
             return;
         }
 
-        EtcdTopology resolved = TopologyStore.WithToken(TopologyStore.WithStaged(With(given), staging), count => new byte[count]);
-        TopologyStore.RequireToken(resolved);
-        TopologyStore.WriteStaged(resolved, staging);
+        EtcdTopology resolved = PendingToken.Generate(TopologyResolver.WithStaged(With(given), staging), count => new byte[count]);
+        PendingToken.Refuse(resolved);
+        TopologyRecorder.WriteStaged(resolved, staging);
         byte[] first = File.ReadAllBytes(Path.Combine(staging, "topology.yaml"));
-        TopologyStore.WriteStaged(TopologyStore.WithStaged(With(given), staging), staging);
+        TopologyRecorder.WriteStaged(TopologyResolver.WithStaged(With(given), staging), staging);
 
         Assert.Equal(
             result switch { "none" => null, "made" => "etcd-cluster-" + new string('0', 32), _ => result }, resolved.InitialClusterToken);
@@ -67,7 +67,7 @@ public sealed class StagedTopologyTests
     [Fact]
     public void A_token_that_is_not_generated_yet_is_refused_where_it_would_not_be_saved()
     {
-        EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => TopologyStore.RequireToken(With("new")));
+        EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => PendingToken.Refuse(With("new")));
 
         Assert.Equal("StagingTokenMissing", error.ErrorId);
         Wording.Mentions(error.Message, "infra0,infra1,infra2", "initial-cluster-token");
@@ -79,7 +79,7 @@ public sealed class StagedTopologyTests
         using var folder = new TemporaryFolder();
         TopologyFiles.Export(With("new"), folder["topology.yaml"], withSchema: false, replace: false);
 
-        Assert.Equal("abc", TopologyStore.WithStaged(With("abc"), folder.Path).InitialClusterToken);
+        Assert.Equal("abc", TopologyResolver.WithStaged(With("abc"), folder.Path).InitialClusterToken);
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class StagedTopologyTests
         using var folder = new TemporaryFolder();
         File.WriteAllText(folder["topology.yaml"], "apiVersion: etcdha/v1\nkind: EtcdTopology\nmembres: []\n");
 
-        EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => TopologyStore.WithStaged(With("abc"), folder.Path));
+        EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => TopologyResolver.WithStaged(With("abc"), folder.Path));
 
         Assert.Equal(3, error.Line);
     }

@@ -28,31 +28,31 @@ public sealed class TopologyResolverTests : IDisposable
     [Fact]
     public void The_staged_copy_supplies_every_recorded_field_that_is_missing()
     {
-        TopologyStore.WriteStaged(Recorded, Staging);
+        TopologyRecorder.WriteStaged(Recorded, Staging);
 
-        AssertSame(Recorded, TopologyStore.Resolve(Given, Staging));
+        AssertSame(Recorded, TopologyResolver.Resolve(Given, Staging));
     }
 
     [Fact]
     public void An_edited_file_decides_the_recorded_fields_and_the_variable_decides_all_others()
     {
         EtcdTopology edited = Recorded with { CaKeyHost = "infra2", ControlPlane = [new("cp2")], BackupSchedule = new() { KeepLast = 9 } };
-        TopologyStore.WriteStaged(Recorded, Staging);
+        TopologyRecorder.WriteStaged(Recorded, Staging);
         EtcdTopology held = Recorded with { Path = Export(edited with { ServerCertSans = ["etcd.example.org"] }) };
 
-        AssertSame(edited, TopologyStore.Resolve(held, Staging));
+        AssertSame(edited, TopologyResolver.Resolve(held, Staging));
     }
 
     [Fact]
     public void A_schedule_that_neither_copy_has_is_dropped_and_the_control_plane_hosts_are_joined()
     {
         EtcdTopology held = Recorded with { ControlPlane = [new("cp2")] };
-        AssertSame(held, TopologyStore.Resolve(held, Staging));
+        AssertSame(held, TopologyResolver.Resolve(held, Staging));
 
-        TopologyStore.WriteStaged(Recorded with { BackupSchedule = null }, Staging);
+        TopologyRecorder.WriteStaged(Recorded with { BackupSchedule = null }, Staging);
 
-        AssertSame(held with { ControlPlane = [new("cp1"), new("cp2")], BackupSchedule = null }, TopologyStore.Resolve(held, Staging));
-        Assert.Empty(TopologyStore.Resolve(held with { ControlPlane = [] }, Staging).ControlPlane!);
+        AssertSame(held with { ControlPlane = [new("cp1"), new("cp2")], BackupSchedule = null }, TopologyResolver.Resolve(held, Staging));
+        Assert.Empty(TopologyResolver.Resolve(held with { ControlPlane = [] }, Staging).ControlPlane!);
     }
 
     [Theory]
@@ -60,10 +60,10 @@ public sealed class TopologyResolverTests : IDisposable
     [InlineData("dead")]
     public void The_variable_keeps_its_cluster_ID_against_the_file_only_if_the_staged_copy_confirms_it(string staged)
     {
-        TopologyStore.WriteStaged(Recorded with { ClusterId = staged }, Staging);
+        TopologyRecorder.WriteStaged(Recorded with { ClusterId = staged }, Staging);
         EtcdTopology held = Recorded with { Path = Export(Recorded with { ClusterId = "dead" }) };
 
-        Assert.Equal(staged, TopologyStore.Resolve(held, Staging).ClusterId);
+        Assert.Equal(staged, TopologyResolver.Resolve(held, Staging).ClusterId);
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class TopologyResolverTests : IDisposable
     {
         string file = Export(Recorded with { Members = [new("other", "10.0.1.1")], CaKeyHost = "other" });
 
-        AssertSame(Given, TopologyStore.Resolve(Given with { Path = file }, Staging));
+        AssertSame(Given, TopologyResolver.Resolve(Given with { Path = file }, Staging));
     }
 
     [Fact]
@@ -79,47 +79,47 @@ public sealed class TopologyResolverTests : IDisposable
     {
         EtcdTopology held = Given with { Path = Export(Recorded) };
         EtcdTopology expected = Recorded with { ControlPlane = null, BackupSchedule = null };
-        TopologyStore.WriteStaged(Recorded with { InitialClusterToken = "second", ClusterId = "dead" }, Staging);
+        TopologyRecorder.WriteStaged(Recorded with { InitialClusterToken = "second", ClusterId = "dead" }, Staging);
 
-        Assert.Equal("StagingTokenMismatch", Assert.Throws<EtcdStagingException>(() => TopologyStore.Resolve(held, Staging)).ErrorId);
-        AssertSame(expected, TopologyStore.WithFile(held, Staging));
+        Assert.Equal("StagingTokenMismatch", Assert.Throws<EtcdStagingException>(() => TopologyResolver.Resolve(held, Staging)).ErrorId);
+        AssertSame(expected, TopologyResolver.WithFile(held, Staging));
 
         File.WriteAllText(new StagingFolder(Staging).TopologyPath, "invalid");
-        AssertSame(expected, TopologyStore.WithFile(held with { ClusterId = "a1" }, Staging));
+        AssertSame(expected, TopologyResolver.WithFile(held with { ClusterId = "a1" }, Staging));
     }
 
     [Fact]
     public void A_confirmed_topology_takes_the_staged_identity_but_no_setting_and_no_edit_of_the_file()
     {
-        TopologyStore.WriteStaged(Recorded, Staging);
+        TopologyRecorder.WriteStaged(Recorded, Staging);
         EtcdTopology confirmed = Given with { Path = Export(Recorded with { CaKeyHost = "infra2" }) };
 
-        AssertSame(Recorded with { ControlPlane = null, BackupSchedule = null }, TopologyStore.WithStaged(confirmed, Staging));
+        AssertSame(Recorded with { ControlPlane = null, BackupSchedule = null }, TopologyResolver.WithStaged(confirmed, Staging));
     }
 
     [Fact]
     public void An_import_replaces_a_staged_guess_but_is_refused_for_any_other_staged_copy_with_another_ID()
     {
         EtcdTopology found = Given with { ClusterId = "dead" };
-        TopologyStore.WriteStaged(Recorded with { MemberListGuessed = true }, Staging);
-        AssertSame(found, TopologyStore.WithStagedUnlessGuessed(found, Staging));
+        TopologyRecorder.WriteStaged(Recorded with { MemberListGuessed = true }, Staging);
+        AssertSame(found, TopologyResolver.WithStagedUnlessGuessed(found, Staging));
 
-        TopologyStore.WriteStaged(Recorded, Staging);
+        TopologyRecorder.WriteStaged(Recorded, Staging);
         Assert.Equal("StagingClusterIdMismatch", RefusalOf(found));
 
-        TopologyStore.WriteStaged(Given with { Members = [new("other", "10.0.1.1")], MemberListGuessed = true }, Staging);
+        TopologyRecorder.WriteStaged(Given with { Members = [new("other", "10.0.1.1")], MemberListGuessed = true }, Staging);
         Assert.Equal("StagingFolderClusterMismatch", RefusalOf(found));
 
         string RefusalOf(EtcdTopology topology)
-            => Assert.Throws<EtcdStagingException>(() => TopologyStore.WithStagedUnlessGuessed(topology, Staging)).ErrorId;
+            => Assert.Throws<EtcdStagingException>(() => TopologyResolver.WithStagedUnlessGuessed(topology, Staging)).ErrorId;
     }
 
     [Fact]
     public void A_resolution_of_the_settings_keeps_the_identity_and_accepts_another_staged_token()
     {
-        TopologyStore.WriteStaged(Recorded with { InitialClusterToken = "second" }, Staging);
+        TopologyRecorder.WriteStaged(Recorded with { InitialClusterToken = "second" }, Staging);
 
-        EtcdTopology resolved = TopologyStore.WithSettings(TopologyStore.WithCaKeyHost(Given, TopologyStore.FindStaged(Staging)), Staging);
+        EtcdTopology resolved = TopologyResolver.WithSettings(TopologyResolver.WithCaKeyHost(Given, StagedTopology.Find(Staging)), Staging);
 
         AssertSame(Recorded with { ClusterId = null, ClusterUid = null }, resolved);
     }
@@ -132,13 +132,13 @@ public sealed class TopologyResolverTests : IDisposable
         EtcdTopology edit = file with { BackupSchedule = null };
         EtcdTopology another = Given with { InitialClusterToken = "second" };
 
-        AssertSame(Recorded with { BackupSchedule = ownSchedule.BackupSchedule }, TopologyStore.WithRecorded(ownSchedule, file));
-        AssertSame(edit, TopologyStore.WithRecorded(edit, file));
-        AssertSame(another, TopologyStore.WithRecorded(another, file));
+        AssertSame(Recorded with { BackupSchedule = ownSchedule.BackupSchedule }, TopologyResolver.WithRecorded(ownSchedule, file));
+        AssertSame(edit, TopologyResolver.WithRecorded(edit, file));
+        AssertSame(another, TopologyResolver.WithRecorded(another, file));
     }
 
     private static void AssertSame(EtcdTopology expected, EtcdTopology actual)
-        => Assert.Equal(TopologyStore.StagedText(expected), TopologyStore.StagedText(actual));
+        => Assert.Equal(StagedTopology.Text(expected), StagedTopology.Text(actual));
 
     private string Export(EtcdTopology topology)
     {

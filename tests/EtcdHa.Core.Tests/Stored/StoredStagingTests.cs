@@ -51,7 +51,7 @@ public sealed class StoredStagingTests
 
     private static async Task<object?> ReadClusterAsync(StagingFolder folder)
     {
-        if (TopologyStore.FindStaged(folder.Path) is not { } topology)
+        if (StagedTopology.Find(folder.Path) is not { } topology)
         {
             return null;
         }

@@ -215,7 +215,7 @@ internal sealed class BackupSchedule(ClusterContext context)
     };
 
     private EtcdTopology Record(EtcdTopology current, EtcdBackupScheduleSettings? schedule)
-        => TopologyStore.Update(current, context.StagingPath, copy => copy with { BackupSchedule = schedule }, context.Events.Warning);
+        => TopologyRecorder.Update(current, context.StagingPath, copy => copy with { BackupSchedule = schedule }, context.Events.Warning);
 
     // Returns the members whose hosts were changed.
     private async Task<IReadOnlyList<EtcdMember>> InstallAsync(

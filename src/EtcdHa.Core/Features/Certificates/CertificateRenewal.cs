@@ -307,7 +307,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         if (IsTopologyNew)
         {
-            TopologyStore.WriteStaged(context.Topology, context.StagingPath);
+            TopologyRecorder.WriteStaged(context.Topology, context.StagingPath);
             _folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(context.Topology, member));
         }
     }

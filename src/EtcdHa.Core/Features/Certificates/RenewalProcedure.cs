@@ -187,7 +187,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
 
     private Task RecordAsync()
     {
-        TopologyStore.Update(Topology, Context.StagingPath, _request.ApplyTo, Context.Events.Warning);
+        TopologyRecorder.Update(Topology, Context.StagingPath, _request.ApplyTo, Context.Events.Warning);
         Topology = _desired;
         return Task.CompletedTask;
     }

@@ -108,7 +108,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
         // Record the host at once, so that it is listed even if the command is interrupted later.
         lock (_recording)
         {
-            TopologyStore.Update(Topology, Context.StagingPath, copy => With(copy, [host]), Context.Events.Warning);
+            TopologyRecorder.Update(Topology, Context.StagingPath, copy => With(copy, [host]), Context.Events.Warning);
         }
 
         await session.CleanUpInterruptedRunAsync(cancellationToken);

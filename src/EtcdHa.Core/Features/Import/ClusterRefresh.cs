@@ -28,7 +28,7 @@ internal sealed partial class ClusterRefresh(ClusterContext context, IEtcdHealth
     /// <exception cref="EtcdClusterException"><c>RefreshUnconfirmed</c>: the members, the cluster ID or the CA were declined.</exception>
     public override async Task<ImportedCluster?> ObserveAsync(CancellationToken cancellationToken)
     {
-        EtcdTopology? staged = TopologyStore.FindStaged(Context.StagingPath);
+        EtcdTopology? staged = StagedTopology.Find(Context.StagingPath);
         if (staged is null)
         {
             ImportedStaging.RequireEmptyOrImported(Context.StagingPath);
@@ -101,7 +101,7 @@ internal sealed partial class ClusterRefresh(ClusterContext context, IEtcdHealth
     // A refresh overwrites the staging folder, so topologies without a UID must share most of their members.
     private static bool IsSameCluster(EtcdTopology one, EtcdTopology other)
     {
-        if (!TopologyStore.IsSameCluster(one, other))
+        if (!TopologyComparison.IsSameCluster(one, other))
         {
             return false;
         }
@@ -313,7 +313,7 @@ internal sealed partial class ClusterRefresh(ClusterContext context, IEtcdHealth
         EtcdTopology refreshed, Dictionary<string, SurveyedHost> hosts, EtcdTopology? ownStaged, string ca,
         CancellationToken cancellationToken)
     {
-        EtcdTopology before = TopologyStore.WithCaKeyHost(Given, ownStaged);
+        EtcdTopology before = TopologyResolver.WithCaKeyHost(Given, ownStaged);
         EtcdMember? old = before.Members.FirstOrDefault(before.HasCaKey);
         if (old is null)
         {
@@ -343,7 +343,7 @@ internal sealed partial class ClusterRefresh(ClusterContext context, IEtcdHealth
     // A host that has lost its member stays listed if it still has an API server, as it does in a migration.
     private EtcdTopology WithoutFormerNodes(EtcdTopology refreshed)
     {
-        EtcdTopology topology = refreshed with { ControlPlane = TopologyStore.WithSettings(Given, Context.StagingPath).ControlPlane };
+        EtcdTopology topology = refreshed with { ControlPlane = TopologyResolver.WithSettings(Given, Context.StagingPath).ControlPlane };
         foreach (EtcdMember former in Given.Members.Where(old => refreshed.Members.All(m => m.Address != old.Address)))
         {
             bool hasApiServer = Survey.HostAt(former.Address)?.HasApiServer == true;

@@ -42,7 +42,7 @@ internal static class EditImport
         // The topology file comes first, because the edits exist nowhere else once the staged files are overwritten.
         if (topology.Path is not null)
         {
-            TopologyStore.EditFile(topology, stagingPath, file => Apply(copy ?? file, differences));
+            TopologyRecorder.EditFile(topology, stagingPath, file => Apply(copy ?? file, differences));
         }
 
         foreach (StagedEdit edit in edits)
@@ -56,7 +56,7 @@ internal static class EditImport
     // The edited copy replaces the topology, so it must not be older than the topology.
     private static EtcdTopology ReadCopy(EtcdTopology topology, StagedEdit edit)
     {
-        if (TopologyStore.StagedText(topology) != edit.Original)
+        if (StagedTopology.Text(topology) != edit.Original)
         {
             throw Unsupported(edit, "the topology has also changed since this file was generated.");
         }
@@ -134,7 +134,7 @@ internal static class EditImport
             throw Unsupported(edit, $"this part changes the identity or the ports of a member:\n{remaining}");
         }
 
-        if (!TopologyStore.AreEqual(WithSettings(imported, difference), imported))
+        if (!TopologyComparison.AreEqual(WithSettings(imported, difference), imported))
         {
             throw Unsupported(edit, "another file sets a different value for a setting of the whole cluster.");
         }

@@ -132,7 +132,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     private List<EtcdClusterMember> FindExpectedMembers(SurveyedHost start)
     {
         bool hasSameCa = start.Trusts(Context.Staging.Files.ReadText(Context.Staging.CaCertificatePath));
-        EtcdTopology? staged = TopologyStore.FindStaged(Context.StagingPath);
+        EtcdTopology? staged = StagedTopology.Find(Context.StagingPath);
         List<EtcdClusterMember> expected = [.. OtherGivenMembers.Select(m => EtcdClusterMember.At(m.Name, m.PeerUrl(Given)))];
         if (hasSameCa && staged is not null && staged.MemberListGuessed)
         {

@@ -42,7 +42,7 @@ internal static class ImportReport
     /// <summary>Returns the changes of a refresh to the topology, as a diff, and to the staged certificates.</summary>
     public static string Changes(EtcdTopology before, ImportedCluster found, StagingFolder folder)
     {
-        string diff = TextDiff.Unified(TopologyStore.StagedText(before), TopologyStore.StagedText(found.Topology));
+        string diff = TextDiff.Unified(StagedTopology.Text(before), StagedTopology.Text(found.Topology));
         string unchanged = found.Declined.Count == 0 ? "The topology is up to date." : "The refresh leaves the topology unchanged.";
         string text = diff.Length == 0 ? unchanged : $"The refresh changes the topology:\n{TerminalText.SetOff(diff)}";
         List<string> renewed = [];

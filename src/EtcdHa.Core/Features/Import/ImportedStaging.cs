@@ -29,7 +29,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
     /// <summary>Returns the topology of the cluster that was built from a staging folder, if it has this host; otherwise null.</summary>
     public static EtcdTopology? FindBuiltOn(string hostName, string stagingPath)
     {
-        EtcdTopology? staged = TopologyStore.FindStaged(stagingPath);
+        EtcdTopology? staged = StagedTopology.Find(stagingPath);
         if (staged?.ClusterId is null || !staged.Members.Any(IsOnHost))
         {
             return null;
@@ -44,8 +44,8 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
     /// <summary>Returns the staged copy of an installed cluster, with the topology's SSH settings; null if there is none.</summary>
     public static EtcdTopology? FindStagedCopy(EtcdTopology topology, string stagingPath)
     {
-        EtcdTopology? staged = TopologyStore.FindStaged(stagingPath);
-        if (staged?.ClusterId is null || staged.MemberListGuessed || !TopologyStore.IsSameCluster(staged, topology))
+        EtcdTopology? staged = StagedTopology.Find(stagingPath);
+        if (staged?.ClusterId is null || staged.MemberListGuessed || !TopologyComparison.IsSameCluster(staged, topology))
         {
             return null;
         }
@@ -80,7 +80,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
     public void Write(DateTimeOffset now, ClusterRecord? record = null, IReadOnlyList<LostHost>? lost = null)
     {
         using StagingLock stagingLock = StagingLock.Take(folder.Path);
-        IReadOnlyList<EtcdMember> before = TopologyStore.FindStaged(folder.Path)?.Members ?? [];
+        IReadOnlyList<EtcdMember> before = StagedTopology.Find(folder.Path)?.Members ?? [];
         foreach (EtcdMember gone in before.ExceptBy(topology.Members.Select(m => m.Name), m => m.Name))
         {
             folder.RemoveMember(gone);
@@ -93,7 +93,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
         }
 
         ClusterRecorder.StageLost(folder, lost ?? []);
-        TopologyStore.WriteStaged(topology, folder.Path);
+        TopologyRecorder.WriteStaged(topology, folder.Path);
         WriteCa();
         foreach (EtcdMember member in topology.Members)
         {

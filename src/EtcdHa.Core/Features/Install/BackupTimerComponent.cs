@@ -36,7 +36,7 @@ internal sealed class BackupTimerComponent : HostComponent
         IReadOnlyList<ItemChange> changes = QueryOf(target) is { } timer ? facts.Answer.Of(timer) : [];
         if (facts.Etcd.IsRunning && changes.FirstOrDefault(change => change.Change != EtcdChange.Unchanged) is { } first)
         {
-            string[] before = Settings(TopologyStore.FindStaged(target.StagingPath)?.BackupSchedule);
+            string[] before = Settings(StagedTopology.Find(target.StagingPath)?.BackupSchedule);
             notes.Diffs[first.Path] = TextDiff.CompareSettings(before, Settings(target.Topology.BackupSchedule));
         }
 

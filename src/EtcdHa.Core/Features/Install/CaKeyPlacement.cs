@@ -40,7 +40,7 @@ internal static class CaKeyPlacement
     {
         if (topology is { CaKeyHost: { } host, Path: { } path } && LacksField(path, topology))
         {
-            TopologyStore.Update(topology, stagingPath, copy => copy with { CaKeyHost = host }, warn);
+            TopologyRecorder.Update(topology, stagingPath, copy => copy with { CaKeyHost = host }, warn);
         }
     }
 

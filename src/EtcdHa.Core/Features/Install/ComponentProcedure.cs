@@ -85,5 +85,5 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
     }
 
     private void RecordCaKeyHost(string? host) => Topology =
-        TopologyStore.Update(Topology, Context.StagingPath, copy => copy with { CaKeyHost = host }, Context.Events.Warning);
+        TopologyRecorder.Update(Topology, Context.StagingPath, copy => copy with { CaKeyHost = host }, Context.Events.Warning);
 }

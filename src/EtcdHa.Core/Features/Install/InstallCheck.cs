@@ -81,7 +81,7 @@ internal sealed record InstallCheck
         }
 
         return mayChange
-            ? TopologyStore.RecordFirstBuild(context.Topology, context.StagingPath, rows, context.Events.Warning, ClusterUid.New())
+            ? TopologyRecorder.RecordFirstBuild(context.Topology, context.StagingPath, rows, context.Events.Warning, ClusterUid.New())
             : context.Topology;
     }
 
@@ -95,7 +95,7 @@ internal sealed record InstallCheck
         (IReadOnlyList<EtcdEndpointHealth> rows, bool isHealthy) =
             await new InstallCheck().AwaitHealthAsync(context, planned, [.. context.Topology.Members], cancellationToken);
         EtcdTopology topology =
-            TopologyStore.RecordFirstBuild(context.Topology, context.StagingPath, rows, context.Events.Warning, ClusterUid.New());
+            TopologyRecorder.RecordFirstBuild(context.Topology, context.StagingPath, rows, context.Events.Warning, ClusterUid.New());
         return isHealthy ? topology : null;
     }
 

@@ -60,7 +60,7 @@ internal sealed class InstallPlanner(ClusterContext context)
         if (Only is null)
         {
             // The plan has the exact content of every generated file, and some of those files contain the token.
-            request = request with { Topology = TopologyStore.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
+            request = request with { Topology = PendingToken.Generate(request.Topology, RandomNumberGenerator.GetBytes) };
         }
 
         DateTimeOffset now = context.Clock.GetUtcNow();

@@ -27,7 +27,7 @@ internal sealed record StagedPlan(
         [
             IsStaged(topology, stagingPath)
                 ? null
-                : Text("Write the topology", null, folder, folder.TopologyPath, TopologyStore.StagedText(topology)),
+                : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
             .. members.Zip(configs, (m, config) => Text("Write kubeadmcfg.yaml", m, folder, folder.KubeadmConfigPath(m), config)),
             ca is not null ? null
                 : new("Create certificate authority", null, folder.CaCertificatePath, EtcdChange.Created, "absent, with a new key")
@@ -112,13 +112,13 @@ internal sealed record StagedPlan(
     // A cluster ID that only one of the two topologies has is ignored, because a new cluster's ID is saved outside the plan.
     private static bool IsStaged(EtcdTopology topology, string stagingPath)
     {
-        if (TopologyStore.FindStaged(stagingPath) is not { } copy)
+        if (StagedTopology.Find(stagingPath) is not { } copy)
         {
             return false;
         }
 
         bool lacksId = copy.ClusterId is null || topology.ClusterId is null;
-        return lacksId && TopologyStore.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null });
+        return lacksId && TopologyComparison.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null });
     }
 
     // The hosts already have the staged certificates, or will get them.

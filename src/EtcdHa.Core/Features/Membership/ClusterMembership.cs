@@ -335,7 +335,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public static async Task UpdateConfigsAsync(
         ClusterContext context, EtcdTopology topology, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
     {
-        TopologyStore.WriteStaged(topology, context.StagingPath);
+        TopologyRecorder.WriteStaged(topology, context.StagingPath);
         await context.With(context.Events with { HostFailed = WarnNotUpdated }).ForEachHostAsync(
             members,
             async (other, token) =>

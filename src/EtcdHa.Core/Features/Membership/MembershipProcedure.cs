@@ -177,7 +177,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     {
         await ClusterMembership.UpdateConfigsAsync(
             Context, desired, desired.Members.Where(m => m.Name != changed.Member.Name), cancellationToken);
-        TopologyStore.UpdateFile(
+        TopologyRecorder.UpdateFile(
             changed.Topology, Context.StagingPath, file => file.WithMemberOf(desired, changed.Member), Context.Events.Warning);
         Topology = desired;
         DeleteStagedFiles(Context.Topology.Members.ExceptBy(desired.Members.Select(m => m.Name), m => m.Name));

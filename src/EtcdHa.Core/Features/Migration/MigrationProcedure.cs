@@ -222,7 +222,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
 
     private async Task RecordAsync(MigrationState state, CancellationToken cancellationToken)
     {
-        Topology = TopologyStore.Update(
+        Topology = TopologyRecorder.Update(
             Topology, Context.StagingPath, copy => state.ControlPlane.Count == 0 ? copy : copy with { ControlPlane = state.ControlPlane },
             Context.Events.Warning);
         await Task.WhenAll(state.OldMembers.Select(host => host.SaveUnitAsync(cancellationToken)));
@@ -233,7 +233,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
     {
         EtcdTopology desired = Migrated(Topologies.Destination);
         await ClusterMembership.UpdateConfigsAsync(Context, desired, desired.Members, cancellationToken);
-        TopologyStore.UpdateFile(Context.Topology, Context.StagingPath, Migrated, Context.Events.Warning);
+        TopologyRecorder.UpdateFile(Context.Topology, Context.StagingPath, Migrated, Context.Events.Warning);
         Topology = desired;
         await OperationRecord.EndAsync(Context.Hosts, OperationKind.Migration, cancellationToken);
         Context.Events.Warning(

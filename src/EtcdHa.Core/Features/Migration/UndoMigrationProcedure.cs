@@ -47,8 +47,8 @@ internal sealed class UndoMigrationProcedure(ClusterContext context, IReadOnlyLi
                 Apply = token =>
                 {
                     Topology = original;
-                    TopologyStore.WriteStaged(original, Context.StagingPath);
-                    TopologyStore.UpdateFile(
+                    TopologyRecorder.WriteStaged(original, Context.StagingPath);
+                    TopologyRecorder.UpdateFile(
                         original, Context.StagingPath, file => file with { Members = [.. file.Members.Where(IsOld)] },
                         Context.Events.Warning);
                     DeleteStagedFiles(Topologies.New.ExceptBy(original.Members.Select(m => m.Name), m => m.Name));

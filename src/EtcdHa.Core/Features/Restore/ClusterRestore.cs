@@ -210,10 +210,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             await OperationRecord.EndAsync(context.Hosts, OperationKind.Upgrade, cancellationToken);
         }
 
-        TopologyStore.WriteStaged(desired, context.StagingPath);
+        TopologyRecorder.WriteStaged(desired, context.StagingPath);
         EtcdMember[] changed =
             [.. state.Dropped, .. desired.Members.Where((m, i) => i == 0 || request.Original?.Members.Contains(m) == false)];
-        TopologyStore.UpdateFile(context.Topology, context.StagingPath, Restored, context.Events.Warning);
+        TopologyRecorder.UpdateFile(context.Topology, context.StagingPath, Restored, context.Events.Warning);
         return await new BackupSchedule(context.With(desired)).AdoptAsync(desired, state.Members, cancellationToken);
 
         EtcdTopology Restored(EtcdTopology file)

@@ -116,12 +116,13 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
 
     private ClusterFacts KnownFacts()
     {
-        EtcdTopology? staged = TopologyStore.FindStaged(context.StagingPath);
+        EtcdTopology? staged = StagedTopology.Find(context.StagingPath);
+        bool isOwn = staged is not null && TopologyComparison.IsSameCluster(staged, Original);
         ClusterFacts facts = context.Guard?.Facts ?? new(context.Topology, new(context.StagingPath), [], context.Clock.GetUtcNow());
         return facts with
         {
             Hosts = [.. state.Hosts.Values.Select(host => host with { StoredMembers = state.DatabaseOf(host.Member).Members })],
-            Staged = facts.Staged with { Topology = staged is not null && TopologyStore.IsSameCluster(staged, Original) ? staged : null },
+            Staged = facts.Staged with { Topology = isOwn ? staged : null },
             Snapshots = state.Source.Content is { } content ? [new(content, state.Source.Backup)] : [],
         };
     }

@@ -39,8 +39,8 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     public async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
         RestoreCa ca = RequireValidRequest();
-        EtcdTopology topology = TopologyStore.WithSettings(
-            TopologyStore.WithCaKeyHost(context.Topology, TopologyStore.FindStaged(context.StagingPath)), context.StagingPath);
+        EtcdTopology topology = TopologyResolver.WithSettings(
+            TopologyResolver.WithCaKeyHost(context.Topology, StagedTopology.Find(context.StagingPath)), context.StagingPath);
         Task<RestoreSource> opening = Task.Run(() => _source ??= OpenSource(cancellationToken), cancellationToken);
 
         // Counting the keys takes as long as all the rest, and needs nothing from the hosts.
@@ -265,7 +265,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
             throw new EtcdTopologyException(EtcdError.MemberNotFound, request.Survivor, string.Join(", ", context.Topology.Members));
         }
 
-        TopologyStore.RefuseForeign(context.Topology, context.StagingPath);
+        StagedTopology.RefuseForeign(context.Topology, context.StagingPath);
         return ca;
     }
 

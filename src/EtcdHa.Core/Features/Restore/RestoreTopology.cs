@@ -93,7 +93,7 @@ internal static class RestoreTopology
     /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>.</exception>
     public static void RequireSeparate(EtcdTopology original, EtcdTopology copy, string name, string stagingPath)
     {
-        bool sharesStaging = TopologyStore.FindStaged(stagingPath) is { } staged
+        bool sharesStaging = StagedTopology.Find(stagingPath) is { } staged
             ? staged.Name != name
             : CommandText.IsDefaultStaging(original, stagingPath) || original.KeptStagingPath == stagingPath;
         if ((Overlap(original, copy, name) ?? (sharesStaging ? $"{stagingPath} is another cluster's staging folder" : null)) is { } why)
@@ -101,7 +101,7 @@ internal static class RestoreTopology
             throw new EtcdClusterException(EtcdError.RestoreCopyNotSeparate, original, why) { Subject = original };
         }
 
-        TopologyStore.RefuseForeign(copy, stagingPath);
+        StagedTopology.RefuseForeign(copy, stagingPath);
     }
 
     private static string? Overlap(EtcdTopology original, EtcdTopology copy, string name)

@@ -111,7 +111,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
             request.Targets, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
         var state = new UninstallState([.. request.Targets.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut])
         {
-            IsRemembered = Topology.ClusterId is not null || !TopologyStore.IsTokenPending(Topology)
+            IsRemembered = Topology.ClusterId is not null || !PendingToken.IsIn(Topology)
                 || new StagingFolder(Context.StagingPath).HasCertificates,
         };
         if (ForgetsIdentity)
@@ -144,7 +144,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
 
     private Message NewClusterSteps()
         => "To build a new, empty cluster on these hosts, run these commands. The guide's pipeline can replace the second one."
-            + CommandText.NewCluster(TopologyStore.WithPrintablePath(Topology, Context.StagingPath), Context.StagingPath);
+            + CommandText.NewCluster(StagedTopology.WithPrintablePath(Topology, Context.StagingPath), Context.StagingPath);
 
     // The operator may paste the command long after it was printed, so it must not end a cluster that has been restored or built since.
     private void RequireUninstalled(UninstallState state)
@@ -170,7 +170,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
     {
         string stamp = Context.Clock.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
         string kept = $"{new StagingFolder(Context.StagingPath).Path}.{stamp}";
-        Topology = TopologyStore.ForgetIdentity(Topology, Context.StagingPath, kept);
+        Topology = TopologyRecorder.ForgetIdentity(Topology, Context.StagingPath, kept);
         if (Directory.Exists(kept))
         {
             Context.Events.Notice($"The old cluster's topology, certificates and private keys are now in {kept}.");

@@ -358,7 +358,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
     private void Record(EtcdTopology hop)
     {
         CaKeyPlacement.Record(hop, Context.StagingPath, Context.Events.Warning);
-        TopologyStore.UpdateFile(Context.Topology, Context.StagingPath, file => file.WithVersionOf(hop), Context.Events.Warning);
+        TopologyRecorder.UpdateFile(Context.Topology, Context.StagingPath, file => file.WithVersionOf(hop), Context.Events.Warning);
         Topology = hop;
     }
 

@@ -55,7 +55,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         EtcdStagingException? mismatch = null;
         try
         {
-            topology = TopologyStore.WithPrintablePath(TopologyStore.Resolve(topology, stagingPath), stagingPath);
+            topology = StagedTopology.WithPrintablePath(TopologyResolver.Resolve(topology, stagingPath), stagingPath);
         }
         catch (EtcdStagingException e) when (e.Id is EtcdError.StagingTokenMismatch or EtcdError.StagingClusterIdMismatch)
         {

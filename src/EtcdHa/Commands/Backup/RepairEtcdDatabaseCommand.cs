@@ -136,7 +136,7 @@ public sealed class RepairEtcdDatabaseCommand : AsyncCmdlet
 
     private async Task<EtcdDatabaseRepair> FromMemberAsync(DatabaseRepair repair, IPipeline pipeline, CancellationToken cancellationToken)
     {
-        EtcdTopology topology = TopologyStore.Resolve(Topology!, _staging);
+        EtcdTopology topology = TopologyResolver.Resolve(Topology!, _staging);
         using SshConnectionLease connections = SshConnectionLease.Unshared();
         ListedHosts connector = connections.Connector(pipeline, ListedHosts.NamesIn(topology));
         await using ClusterWork cluster = new(

@@ -202,7 +202,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         else if (_files.Count > 0)
         {
             SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase, WorkToken);
-            EtcdTopology topology = TopologyStore.Resolve(Topology, _staging);
+            EtcdTopology topology = TopologyResolver.Resolve(Topology, _staging);
             using SshConnectionLease connections = SshConnectionLease.Unshared();
             ListedHosts connector = connections.Connector(pipeline, ListedHosts.NamesIn(topology));
             await using var cluster =

@@ -74,7 +74,7 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             }
 
             EtcdTopology? old = TopologyFiles.TryLoad(file);
-            EtcdTopology topology = old is null ? Topology : TopologyStore.WithRecorded(Topology, old);
+            EtcdTopology topology = old is null ? Topology : TopologyResolver.WithRecorded(Topology, old);
             var used = new StagingFolder(FilePaths.New(this, MemberCommand.DefaultStagingOf(Topology)));
             EtcdTopology? staged = WithStagedRecords(topology, used, file);
             topology = staged ?? topology;
@@ -83,7 +83,7 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             string beside = MemberCommand.StagingFolderAt(file);
             bool hasOnlyCa = !File.Exists(used.TopologyPath) && File.Exists(used.CaCertificatePath) && !Directory.Exists(beside);
             string? kept = (staged is not null || hasOnlyCa) && used.Path != beside ? used.Path : null;
-            bool binds = !File.Exists(Topology.Path) || TopologyStore.IsStagedCopy(Topology);
+            bool binds = !File.Exists(Topology.Path) || StagedTopology.IsFileOf(Topology);
             if (binds)
             {
                 (TopologyTransformationAttribute.ResultsOf(Topology)?.Topology ?? Topology).Bind(file, kept);
@@ -148,10 +148,10 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             return null;
         }
 
-        EtcdTopology recorded = topology.Path == file ? topology : TopologyStore.WithRecorded(topology, staged);
+        EtcdTopology recorded = topology.Path == file ? topology : TopologyResolver.WithRecorded(topology, staged);
 
         // Without a file, only the current location suggests the folder. It may be that of an earlier cluster on the same hosts.
         bool isRecognized = topology.Path is not null || recorded.InitialClusterToken == staged.InitialClusterToken;
-        return isRecognized && TopologyStore.IsSameCluster(staged, recorded) ? recorded : null;
+        return isRecognized && TopologyComparison.IsSameCluster(staged, recorded) ? recorded : null;
     }
 }

@@ -79,7 +79,7 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
         this.Attempt(stagingPath, () =>
         {
             string staging = FilePaths.New(this, stagingPath);
-            Show(ParameterSetName == ByTopology ? Topology : TopologyStore.ReadStaged(staging), staging);
+            Show(ParameterSetName == ByTopology ? Topology : StagedTopology.Read(staging), staging);
         });
     }
 
@@ -109,7 +109,7 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
             return;
         }
 
-        EtcdTopology topology = TopologyStore.Resolve(given, staging);
+        EtcdTopology topology = TopologyResolver.Resolve(given, staging);
         if (!EtcdIds.AreKnown(topology))
         {
             this.Warn(

@@ -91,7 +91,7 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
         }
 
         // The previous cmdlet may send one object per member. Write the configuration only once per cluster.
-        if (_seen.Exists(t => TopologyStore.AreEqual(t, Topology)))
+        if (_seen.Exists(t => TopologyComparison.AreEqual(t, Topology)))
         {
             return;
         }

@@ -74,7 +74,7 @@ public abstract class MemberCommand : AsyncCmdlet
         }
 
         string folder = Path.GetDirectoryName(topology?.Path) ?? "";
-        if (topology is not null && TopologyStore.IsStagedCopy(topology))
+        if (topology is not null && StagedTopology.IsFileOf(topology))
         {
             return folder;
         }
@@ -330,9 +330,9 @@ public abstract class MemberCommand : AsyncCmdlet
         // Validate an object as strictly as a file, because PowerShell lets users modify an immutable record.
         TopologyRules.Validate(topology);
         EtcdTopology resolved =
-            Staging == StagingUse.None ? TopologyStore.WithFile(topology, staging) : TopologyStore.Resolve(topology, staging);
+            Staging == StagingUse.None ? TopologyResolver.WithFile(topology, staging) : TopologyResolver.Resolve(topology, staging);
         KnownTopology[] sharing = [.. _known.Where(k => k.Staging == staging)];
-        if (sharing.FirstOrDefault(k => TopologyStore.AreEqual(k.Resolved, resolved)) is { } equal)
+        if (sharing.FirstOrDefault(k => TopologyComparison.AreEqual(k.Resolved, resolved)) is { } equal)
         {
             resolved = equal.Resolved;
         }

@@ -235,14 +235,14 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             EtcdTopology given = Topology ?? KnownOf(SshTarget!, Credential?.UserName);
             if (AddControlPlane is not null)
             {
-                AddToControlPlane(TopologyStore.Resolve(given, staging), staging, AddControlPlane);
+                AddToControlPlane(TopologyResolver.Resolve(given, staging), staging, AddControlPlane);
                 return;
             }
 
             if (Refresh)
             {
                 TopologyRules.Validate(given);
-                given = TopologyStore.WithFile(given, staging);
+                given = TopologyResolver.WithFile(given, staging);
             }
             else if (SshTarget is { } host && KubernetesVersion is null && ImportedStaging.FindBuiltOn(host.Host, staging) is { } built)
             {
@@ -263,7 +263,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
                 ImportedStaging.RequireEmptyOrImported(staging);
             }
 
-            if (Topology is { Path: { } file } && !TopologyStore.IsStagedCopy(Topology))
+            if (Topology is { Path: { } file } && !StagedTopology.IsFileOf(Topology))
             {
                 _files[staging] = file;
             }
@@ -302,7 +302,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         TopologyRules.Validate(topology.WithControlPlaneHosts(hosts));
         if (this.ConfirmChange($"{topology}", $"Add {string.Join(", ", hosts.AsEnumerable())} to controlPlane"))
         {
-            WriteObject(TopologyStore.Update(topology, staging, WithHosts, this.Warn));
+            WriteObject(TopologyRecorder.Update(topology, staging, WithHosts, this.Warn));
         }
 
         // A copy without the field would otherwise hide the hosts that only the other copy lists.
@@ -334,7 +334,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             return;
         }
 
-        EtcdTopology topology = refreshes ? found.Topology : TopologyStore.WithStagedUnlessGuessed(found.Topology, staging);
+        EtcdTopology topology = refreshes ? found.Topology : TopologyResolver.WithStagedUnlessGuessed(found.Topology, staging);
         topology = topology with { Name = Name ?? topology.Name };
         StagedEdit.Refuse(refreshes ? cluster.Topology : topology, staging);
         foreach (Message warning in found.Warnings)
@@ -374,7 +374,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
 
         if (refreshes)
         {
-            TopologyStore.UpdateFile(topology, staging, file => file.WithHostStateOf(topology), pipeline.WriteWarning);
+            TopologyRecorder.UpdateFile(topology, staging, file => file.WithHostStateOf(topology), pipeline.WriteWarning);
             pipeline.WriteObject(WithOperatorsFile(topology, staging));
             ReportDeclined(pipeline, found, isUnattended);
             return;

@@ -68,7 +68,7 @@ public sealed class CompareEtcdClusterCommand : ClusterCommand
             throw refusal;
         }
 
-        TopologyStore.RequireToken(topology);
+        PendingToken.Refuse(topology);
     }
 
     private protected override void Begin() => Verdict = new(Quiet);

@@ -86,7 +86,7 @@ public sealed class InstallEtcdStaticPodCommand : GuideCommand
 
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override void Check(EtcdTopology topology) => TopologyStore.RequireToken(topology);
+    private protected override void Check(EtcdTopology topology) => PendingToken.Refuse(topology);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new ComponentProcedure(

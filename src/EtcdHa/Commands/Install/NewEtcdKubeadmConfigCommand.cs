@@ -110,7 +110,7 @@ public sealed class NewEtcdKubeadmConfigCommand : MemberCommand
         if (ImportEdits)
         {
             EtcdTopology imported = EditImport.Run(topology, staging, pipeline.WriteWarning);
-            string diff = TextDiff.Unified(TopologyStore.StagedText(topology), TopologyStore.StagedText(imported)).TrimEnd();
+            string diff = TextDiff.Unified(StagedTopology.Text(topology), StagedTopology.Text(imported)).TrimEnd();
             pipeline.WriteHost(diff.Length == 0 ? "The topology was not changed." : $"The topology was changed:\n{diff}", ThisRun.Command);
             return imported.Members.Where(member => cluster.Any(work => work.Member.Name == member.Name))
                 .Select(member => new MemberWork(imported, member, staging));

@@ -30,7 +30,7 @@ internal sealed class FailedHostTests : IDisposable
         EtcdTopology?[] candidates =
         [
             topology, TopologyTransformationAttribute.ResultsOf(topology)?.Topology,
-            .. Running.Value!.SelectMany(test => test._clusters).Where(tested => TopologyStore.IsSameCluster(tested, topology)),
+            .. Running.Value!.SelectMany(test => test._clusters).Where(tested => TopologyComparison.IsSameCluster(tested, topology)),
         ];
         return candidates.OfType<EtcdTopology>().Select(one => Members.TryGetValue(one, out string? failed) ? failed : null)
             .FirstOrDefault(failed => failed is not null);

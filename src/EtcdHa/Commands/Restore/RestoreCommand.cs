@@ -191,7 +191,7 @@ public abstract class RestoreCommand : ProcedureCommand
         }
 
         string staging = FilePaths.New(this, stagingPath ?? DefaultStagingOf(known));
-        EtcdTopology? staged = TopologyStore.FindStaged(staging);
+        EtcdTopology? staged = StagedTopology.Find(staging);
         return choice with
         {
             Uid = SourceCluster ?? known.ClusterUid ?? staged?.ClusterUid,

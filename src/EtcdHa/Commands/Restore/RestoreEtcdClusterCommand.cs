@@ -268,7 +268,7 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
     {
         // The topology in a backup may be older than the one that a staging folder was made for.
         (string file, string staging, _) = FilesIn(Destination, ".");
-        if (TopologyStore.FindStaged(staging) is not null)
+        if (StagedTopology.Find(staging) is not null)
         {
             throw new EtcdTopologyException(
                 EtcdError.RestoreTopologyRequired, snapshotPath, $"the staging folder {staging} belongs to another topology file");

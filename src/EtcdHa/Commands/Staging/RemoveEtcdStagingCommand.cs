@@ -199,7 +199,7 @@ public sealed class RemoveEtcdStagingCommand : AsyncCmdlet
         string holderName = "the caKeyHost";
         try
         {
-            EtcdTopology? topology = lastCopies.CaKeys.Contains(folder.CaKeyPath) ? TopologyStore.FindStaged(folder.Path) : null;
+            EtcdTopology? topology = lastCopies.CaKeys.Contains(folder.CaKeyPath) ? StagedTopology.Find(folder.Path) : null;
             if (topology?.Members.FirstOrDefault(topology.HasCaKey) is not { } holder)
             {
                 return NoOtherCopy;

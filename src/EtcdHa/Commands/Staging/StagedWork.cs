@@ -14,13 +14,13 @@ internal static class StagedWork
         {
             cancellationToken.ThrowIfCancellationRequested();
             // The folder could no longer be used for an existing cluster if it had a new token.
-            if (TopologyStore.IsTokenPending(cluster.First().Topology))
+            if (PendingToken.IsIn(cluster.First().Topology))
             {
                 new StagingFolder(cluster.First().StagingPath).Ca.RequireCaOfExistingCluster(cluster.First().Topology);
             }
 
-            EtcdTopology topology = TopologyStore.WithToken(cluster.First().Topology, RandomNumberGenerator.GetBytes);
-            TopologyStore.WriteStaged(topology, cluster.Key);
+            EtcdTopology topology = PendingToken.Generate(cluster.First().Topology, RandomNumberGenerator.GetBytes);
+            TopologyRecorder.WriteStaged(topology, cluster.Key);
             foreach (MemberWork work in cluster)
             {
                 yield return work with { Topology = topology };

@@ -357,7 +357,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
                     continue;
                 }
 
-                EtcdTopology built = TopologyStore.RecordFirstBuild(topology, staging, cluster, pipeline.WriteWarning);
+                EtcdTopology built = TopologyRecorder.RecordFirstBuild(topology, staging, cluster, pipeline.WriteWarning);
                 if (built.ClusterId is not null)
                 {
                     bool isComplete = cluster.Count(row => row.Healthy) == built.Members.Count;

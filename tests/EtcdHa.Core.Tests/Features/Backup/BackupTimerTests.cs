@@ -74,11 +74,11 @@ public sealed class BackupTimerTests
         EtcdTopology scheduled = await backups.RegisterAsync([.. cluster.Topology.Members.Take(2)], Schedule, Token);
         Assert.Empty(cluster.Failures);
         EtcdTopology known = isInTopology ? scheduled : cluster.Topology;
-        TopologyStore.WriteStaged(known, cluster.StagingPath);
+        TopologyRecorder.WriteStaged(known, cluster.StagingPath);
 
         EtcdTopology synced = await backups.SyncAsync(known, known.Members, Token);
 
-        Assert.Equal((Schedule, Schedule), (synced.BackupSchedule, TopologyStore.ReadStaged(cluster.StagingPath).BackupSchedule));
+        Assert.Equal((Schedule, Schedule), (synced.BackupSchedule, StagedTopology.Read(cluster.StagingPath).BackupSchedule));
         BackupTimerState added = await cluster["infra2"].Session.QueryAsync(BackupTimerState.Query(known, known.Members[2]), Token);
         Assert.Equal((true, Schedule), (added.IsEnabled, added.Settings));
     }

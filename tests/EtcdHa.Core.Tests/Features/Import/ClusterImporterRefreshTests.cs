@@ -179,7 +179,7 @@ public sealed class ClusterImporterRefreshTests
     private static async Task<EtcdTopology> RefreshAsync(
         TestCluster cluster, EtcdTopology stale, bool confirms = false, List<RefreshQuestion>? asked = null)
     {
-        TopologyStore.WriteStaged(stale, cluster.StagingPath);
+        TopologyRecorder.WriteStaged(stale, cluster.StagingPath);
         ClusterContext context = ClusterImporterTests.ContextOf(cluster, stale);
         await using ClusterHosts hosts = context.Hosts;
         var importer = new ClusterRefresh(context, new FakeEtcdClient())

@@ -280,7 +280,7 @@ public sealed partial class ClusterImporterTests
 
         cluster.Topology =
             cluster.Topology with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(cluster.Topology)), InitialClusterTokenGenerated = false };
-        TopologyStore.WriteStaged(cluster.Topology, cluster.StagingPath);
+        TopologyRecorder.WriteStaged(cluster.Topology, cluster.StagingPath);
         return cluster;
     }
 

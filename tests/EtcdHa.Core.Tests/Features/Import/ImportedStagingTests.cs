@@ -15,7 +15,7 @@ public sealed class ImportedStagingTests : IDisposable
         string staging = _folder["staging"];
         ImportedStaging.RequireEmptyOrImported(staging);
 
-        TopologyStore.WriteStaged(Samples.Guide("v1.36.3"), staging);
+        TopologyRecorder.WriteStaged(Samples.Guide("v1.36.3"), staging);
         ImportedStaging.RequireEmptyOrImported(staging);
 
         string key = Path.Combine(staging, "infra0/pki/etcd/server.key");

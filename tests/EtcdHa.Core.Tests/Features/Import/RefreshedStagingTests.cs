@@ -64,7 +64,7 @@ public sealed class RefreshedStagingTests : IDisposable
         new ImportedStaging(own, renamed, CertificatesOf(own, renamed), text => Assert.Fail($"{text}")).Write(Make.Now);
 
         Assert.False(Directory.Exists(_files["own/infra2"]));
-        Assert.Equal("third", TopologyStore.ReadStaged(own.Path).Members[2].Name);
+        Assert.Equal("third", StagedTopology.Read(own.Path).Members[2].Name);
     }
 
     [Theory]
@@ -95,7 +95,7 @@ public sealed class RefreshedStagingTests : IDisposable
     private async Task<StagingFolder> StageAsync(string name)
     {
         var folder = new StagingFolder(_files[name]);
-        TopologyStore.WriteStaged(Topology, folder.Path);
+        TopologyRecorder.WriteStaged(Topology, folder.Path);
         await folder.Ca.EnsureAsync(Topology, Make.Now, Token);
         foreach (EtcdMember member in Topology.Members)
         {

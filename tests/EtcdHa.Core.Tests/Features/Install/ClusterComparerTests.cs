@@ -255,7 +255,7 @@ public sealed class ClusterComparerTests
         TestCluster cluster = await TestCluster.CreateAsync();
         cluster.Topology = cluster.Topology with { CertificateValidityPeriod = validity ?? cluster.Topology.CertificateValidityPeriod };
         cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
-        TopologyStore.RequireToken(cluster.Topology);
+        PendingToken.Refuse(cluster.Topology);
         return cluster;
     }
 

@@ -167,11 +167,11 @@ public sealed class InstallPlannerTests
     {
         CancellationToken token = TestContext.Current.CancellationToken;
         EtcdTopology topology =
-            TopologyStore.WithToken(cluster.Topology, RandomNumberGenerator.GetBytes) with { CaKeyHost = cluster.Member.Name };
+            PendingToken.Generate(cluster.Topology, RandomNumberGenerator.GetBytes) with { CaKeyHost = cluster.Member.Name };
         cluster.Topology = topology;
         DateTimeOffset now = DateTimeOffset.UtcNow;
         var folder = new StagingFolder(cluster.StagingPath);
-        TopologyStore.WriteStaged(topology, cluster.StagingPath);
+        TopologyRecorder.WriteStaged(topology, cluster.StagingPath);
         folder.WriteKubeadmConfig(cluster.Member, KubeadmConfigWriter.Write(topology, cluster.Member));
         await folder.Ca.EnsureAsync(topology, now, token);
         await folder.Certificates(topology, cluster.Member, now).EnsureAsync(CertificateReplacement.None, token);

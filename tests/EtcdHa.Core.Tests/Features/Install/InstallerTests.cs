@@ -25,7 +25,7 @@ public sealed class InstallerTests
 
         cluster.Topology = (await InstallAsync(cluster, new FakeHealth { EditRow = row => row with { ClusterId = id } })).Topology;
 
-        Assert.Equal((id, id), (cluster.Topology.ClusterId, TopologyStore.ReadStaged(cluster.StagingPath).ClusterId));
+        Assert.Equal((id, id), (cluster.Topology.ClusterId, StagedTopology.Read(cluster.StagingPath).ClusterId));
         Assert.True(InitialClusterState.IsNew(cluster.Host.Read(MemberItems.ManifestPath)));
         Assert.True((await cluster.PlanAsync()).IsEmpty);
         EtcdPlan plan = await cluster.PlanAsync(new() { DisableBootstrap = true });

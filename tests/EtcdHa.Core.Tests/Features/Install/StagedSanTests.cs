@@ -19,7 +19,7 @@ public sealed class StagedSanTests
         await first.ApplyAsync(isCertificate: true, DateTimeOffset.UtcNow, _ => { }, TestContext.Current.CancellationToken);
         if (isStagedFirst)
         {
-            TopologyStore.WriteStaged(without, folder["staging"]);
+            TopologyRecorder.WriteStaged(without, folder["staging"]);
         }
 
         StagedPlan plan = Inspect(without);
@@ -38,7 +38,7 @@ public sealed class StagedSanTests
         EtcdTopology topology = Samples.Guide() with { EncryptionAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
         await StagedPlan.Inspect(topology with { PeerCertSans = ["10.9.9.9"] }, topology.Members, staging, DateTimeOffset.UtcNow, null)
             .ApplyAsync(isCertificate: true, DateTimeOffset.UtcNow, _ => { }, TestContext.Current.CancellationToken);
-        TopologyStore.WriteStaged(topology, staging);
+        TopologyRecorder.WriteStaged(topology, staging);
         foreach (string key in Directory.GetFiles(staging, "*.key", SearchOption.AllDirectories).Where(
             k => Path.GetFileName(k) != "ca.key"))
         {

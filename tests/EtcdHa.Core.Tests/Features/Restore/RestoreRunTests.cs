@@ -210,7 +210,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync(t => t with { CaKeyHost = EtcdTopology.NoCaKeyHost, Kubelet = new() { Settings = """{"maxPods":17}""" } });
         Cluster.Topology = Cluster.Topology with { BackupSchedule = new() };
-        TopologyStore.WriteStaged(Cluster.Topology, Cluster.StagingPath);
+        TopologyRecorder.WriteStaged(Cluster.Topology, Cluster.StagingPath);
         File.Delete(Hosts[1][KubeletOptions.DefaultConfigPath]);
 
         Assert.Empty((await RestoreAsync(Survivor)).Errors);
@@ -313,7 +313,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
             BackupSchedule = new() { Copy = new() { Command = Command } },
             Patches = [new(EtcdPatchType.Strategic, """{"spec":{"initContainers":[{"name":"x","image":"x","command":["planted"]}]}}""")],
         };
-        TopologyStore.WriteStaged(Cluster.Topology, Cluster.StagingPath);
+        TopologyRecorder.WriteStaged(Cluster.Topology, Cluster.StagingPath);
         RestoreRequest request =
             Survivor with { NewFile = Cluster.Topology with { Path = Cluster.StagingPath + ".yaml" }, IsNewFileFromBackup = true };
 
@@ -641,7 +641,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         if (ended.Phase.Id == "update-topology")
         {
-            EtcdTopology restored = TopologyStore.ReadStaged(Cluster.StagingPath);
+            EtcdTopology restored = StagedTopology.Read(Cluster.StagingPath);
             _etcd.Running = restored;
             foreach (EtcdMember member in restored.Members)
             {

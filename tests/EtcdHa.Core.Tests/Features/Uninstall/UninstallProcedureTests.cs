@@ -68,7 +68,7 @@ public sealed class UninstallProcedureTests
         Assert.Equal((EtcdRunOutcome.Completed, null), (forgotten.Outcome, forgotten.Topology.ClusterId));
         string kept = Assert.Single(Directory.GetDirectories(Path.GetDirectoryName(staging.Path)!, "staging.*Z"));
         Assert.Equal(oldKey, File.ReadAllText(new StagingFolder(kept).CaKeyPath));
-        Assert.Equal(OldId, TopologyStore.ReadStaged(kept).ClusterId);
+        Assert.Equal(OldId, StagedTopology.Read(kept).ClusterId);
         Assert.Equal((false, true), (staging.HasCertificates, File.Exists(notes)));
         await GuardInstallAsync(cluster);
         Assert.Equal(EtcdRunOutcome.Unchanged, (await UninstallAsync(cluster, forgets: true)).Outcome);
@@ -147,7 +147,7 @@ public sealed class UninstallProcedureTests
     // Reads the topology again, as the next command does.
     private static async Task GuardInstallAsync(TestCluster cluster)
     {
-        cluster.Topology = TopologyStore.Resolve(TopologyFiles.Load(cluster.Topology.Path!), cluster.StagingPath);
+        cluster.Topology = TopologyResolver.Resolve(TopologyFiles.Load(cluster.Topology.Path!), cluster.StagingPath);
         await using ClusterHosts hosts = cluster.Connections();
         await cluster.Context(hosts).GuardedAsync(new(ClusterOperation.Install, cluster.Topology.Members));
     }
@@ -159,7 +159,7 @@ public sealed class UninstallProcedureTests
         StagingFolder staging = new(cluster.StagingPath);
         string file = hasOnlyStagedCopy ? staging.TopologyPath : staging.Path + "-etcd.yaml";
         cluster.Topology = cluster.Topology with { InitialClusterToken = "old", ClusterId = OldId, Path = file };
-        TopologyStore.WriteStaged(cluster.Topology, staging.Path);
+        TopologyRecorder.WriteStaged(cluster.Topology, staging.Path);
         TopologyFiles.Export(cluster.Topology, file, withSchema: false, replace: false);
         staging.Files.WriteText(staging.CaKeyPath, "the old key");
         foreach (EtcdMember member in cluster.Topology.Members)

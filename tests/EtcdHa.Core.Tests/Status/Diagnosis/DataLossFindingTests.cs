@@ -223,7 +223,7 @@ public sealed class DataLossFindingTests
         using var temporary = new TemporaryFolder();
         var staging = new StagingFolder(temporary["staging"]);
         ClusterFacts facts = Emptied(ModelFacts.Of(new([hasLostData ? Up with { Pod = Pod.Exited } : Up, Up, Up])), 3);
-        TopologyStore.WriteStaged(facts.Topology, staging.Path);
+        TopologyRecorder.WriteStaged(facts.Topology, staging.Path);
         facts = facts with
         {
             Hosts = [facts.Hosts[0], .. facts.Hosts.Skip(1).Select(host => host with { Records = [] })],
