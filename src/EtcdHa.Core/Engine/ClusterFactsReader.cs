@@ -440,7 +440,7 @@ internal sealed class ClusterFactsReader(
 
             // Only a restore gets a topology whose recorded settings have not been read yet.
             BackupSchedule = Request is { Operation: ClusterOperation.Restore }
-                ? TopologyResolver.WithSettings(topology, stagingPath).BackupSchedule : topology.BackupSchedule,
+                ? TopologyResolver.ResolveSettings(topology, staged).BackupSchedule : topology.BackupSchedule,
         };
         return new(known, ReadStagingFolder(staged), [.. inspected], clock.GetUtcNow());
     }

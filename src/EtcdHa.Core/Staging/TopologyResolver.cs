@@ -4,7 +4,7 @@ using EtcdHa.Core.Configuration.Topology;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// Keeps the three copies of a topology consistent: the operator's variable, the file that it was read from, and topology.yaml in the
+/// Makes one topology from its three copies: the operator's variable, the file that it was read from, and topology.yaml in the
 /// staging folder. With the staged copy, a script can call New-EtcdTopology on every run, and still get the same token and the same files.
 /// </summary>
 /// <remarks>
@@ -19,23 +19,48 @@ namespace EtcdHa.Core.Staging;
 /// schedule counts only if neither copy exists.</item>
 /// </list>
 /// <para>If the staged copy then has another ID or token, one of the copies is outdated, and the command is refused.</para>
+/// <para>A command calls <see cref="Resolve"/> at its start. Each other public method is a special case, and says why it differs.</para>
 /// </remarks>
 internal static class TopologyResolver
 {
-    /// <summary>Returns the topology with the recorded fields that the rules above choose.</summary>
-    /// <exception cref="EtcdStagingException">See <see cref="WithStaged"/>.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingTokenMismatch</c>, <c>StagingClusterIdMismatch</c>: the topology and the staging
+    /// folder have a different token or cluster ID, so one of them is outdated. <c>StagingFolderClusterMismatch</c>: the staging folder
+    /// belongs to another cluster.</exception>
     public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
     {
         topology = WithFile(topology, stagingPath);
         topology = WithStaged(topology, stagingPath);
-        return WithSettings(topology, stagingPath);
+        return WithSettings(topology, StagedTopology.Find(stagingPath));
     }
 
     /// <summary>
-    /// The part of <see cref="Resolve"/> that takes the ID, the UID, the token and caKeyHost from the operator's file. A file that now
-    /// describes another cluster is ignored.
+    /// For a command that must also start with an outdated staging folder, such as a restore, a refresh or a status. Takes only the
+    /// identity and caKeyHost, and only from the file.
     /// </summary>
-    public static EtcdTopology WithFile(EtcdTopology topology, string stagingPath)
+    public static EtcdTopology ResolveFromFile(EtcdTopology topology, string stagingPath) => WithFile(topology, stagingPath);
+
+    /// <summary>For a restore or a refresh, which decides the identity itself. Takes only the other recorded fields.</summary>
+    public static EtcdTopology ResolveSettings(EtcdTopology topology, EtcdTopology? staged)
+        => WithSettings(WithCaKeyHost(topology, staged), staged);
+
+    /// <summary>
+    /// For an installation, whose staging folder another command may have written during the prompt. The operator has confirmed the
+    /// settings, so neither they nor the file are read again.
+    /// </summary>
+    /// <inheritdoc cref="Resolve" path="/exception"/>
+    public static EtcdTopology ResolveAfterLock(EtcdTopology confirmed, string stagingPath) => WithStaged(confirmed, stagingPath);
+
+    /// <summary>For a first import, whose settings are those of the hosts. It replaces a staged guess, and takes nothing from it.</summary>
+    /// <inheritdoc cref="Resolve" path="/exception"/>
+    public static EtcdTopology ResolveImported(EtcdTopology found, string stagingPath)
+    {
+        EtcdTopology? staged = StagedTopology.Find(stagingPath);
+        bool isGuess = staged is not null && staged.MemberListGuessed && TopologyComparison.SharesAddress(staged, found);
+        return isGuess ? found : WithStaged(found, stagingPath);
+    }
+
+    // Takes the ID, the UID, the token and caKeyHost. A file that now describes another cluster is ignored.
+    private static EtcdTopology WithFile(EtcdTopology topology, string stagingPath)
     {
         EtcdTopology? file = IfSameCluster(TopologyFiles.TryLoadFileOf(topology), topology);
         if (file is null)
@@ -107,11 +132,8 @@ internal static class TopologyResolver
         return staged?.ClusterId == topology.ClusterId;
     }
 
-    /// <summary>The part of <see cref="Resolve"/> that fills in the ID, the UID, the token and caKeyHost from the staged copy.</summary>
-    /// <exception cref="EtcdStagingException"><c>StagingTokenMismatch</c>, <c>StagingClusterIdMismatch</c>: the topology and the staging
-    /// folder have a different token or cluster ID, so one of them is outdated. <c>StagingFolderClusterMismatch</c>: the staging folder
-    /// belongs to another cluster.</exception>
-    public static EtcdTopology WithStaged(EtcdTopology topology, string stagingPath)
+    // Fills in the ID, the UID, the token and caKeyHost.
+    private static EtcdTopology WithStaged(EtcdTopology topology, string stagingPath)
     {
         if (StagedTopology.FindOwn(topology, stagingPath) is not { } staged)
         {
@@ -164,20 +186,11 @@ internal static class TopologyResolver
         return topology with { InitialClusterToken = staged.InitialClusterToken, ClusterId = staged.ClusterId ?? ownId };
     }
 
-    /// <summary>Like <see cref="WithStaged"/>, but takes nothing from a guess, which an import replaces.</summary>
-    /// <inheritdoc cref="WithStaged" path="/exception"/>
-    public static EtcdTopology WithStagedUnlessGuessed(EtcdTopology topology, string stagingPath)
-    {
-        EtcdTopology? staged = StagedTopology.Find(stagingPath);
-        bool isGuess = staged is not null && staged.MemberListGuessed && TopologyComparison.SharesAddress(staged, topology);
-        return isGuess ? topology : WithStaged(topology, stagingPath);
-    }
-
-    /// <summary>The part of <see cref="Resolve"/> for the control plane hosts and the backup schedule.</summary>
-    public static EtcdTopology WithSettings(EtcdTopology topology, string stagingPath)
+    // Takes the control plane hosts and the backup schedule.
+    private static EtcdTopology WithSettings(EtcdTopology topology, EtcdTopology? staged)
     {
         EtcdTopology? file = IfSameCluster(TopologyFiles.TryLoadFileOf(topology), topology);
-        EtcdTopology? staged = IfSameCluster(StagedTopology.Find(stagingPath), topology);
+        staged = IfSameCluster(staged, topology);
         if (file is null && staged is null)
         {
             return topology;
@@ -207,10 +220,10 @@ internal static class TopologyResolver
         => copy is not null && TopologyComparison.IsSameCluster(copy, topology) ? copy : null;
 
     /// <summary>
-    /// Adds what commands have recorded in a file to the topology that is about to replace it, if both describe the same cluster. A script
-    /// can then create and export its topology on every run.
+    /// For an export, whose topology replaces a file and therefore wins. If both describe the same cluster, the file supplies the recorded
+    /// fields that are missing. A script can then create and export its topology on every run.
     /// </summary>
-    public static EtcdTopology WithRecorded(EtcdTopology topology, EtcdTopology file)
+    public static EtcdTopology ResolveExported(EtcdTopology topology, EtcdTopology file)
     {
         // The topology was read from this file, so a field that it lacks was removed on purpose.
         bool isEditOfFile = topology.Path == file.Path && topology.ClusterId == file.ClusterId;
@@ -247,8 +260,8 @@ internal static class TopologyResolver
         };
     }
 
-    /// <summary>Fills in a missing caKeyHost from another copy, if the topology has that member.</summary>
-    public static EtcdTopology WithCaKeyHost(EtcdTopology topology, EtcdTopology? other)
+    // Fills in a missing caKeyHost from another copy, if the topology has that member.
+    private static EtcdTopology WithCaKeyHost(EtcdTopology topology, EtcdTopology? other)
     {
         if (topology.CaKeyHost is null && other is not null && CanTakeCaKeyHost(topology, other))
         {

@@ -13,7 +13,7 @@ public sealed class StagedTopologyTests
         EtcdTopology topology = With("abc");
         TopologyRecorder.WriteStaged(topology with { ClusterId = "beef" }, folder["staging"]);
 
-        EtcdTopology resolved = TopologyResolver.WithStaged(topology, folder["staging"]);
+        EtcdTopology resolved = TopologyResolver.Resolve(topology, folder["staging"]);
 
         Assert.Equal("beef", resolved.ClusterId);
         Assert.Contains("--initial-cluster-state=existing", EtcdManifest.Write(resolved, resolved.Members[0]), StringComparison.Ordinal);
@@ -47,17 +47,17 @@ public sealed class StagedTopologyTests
 
         if (result is null)
         {
-            EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => TopologyResolver.WithStaged(With(given), staging));
+            EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => TopologyResolver.Resolve(With(given), staging));
             Assert.Equal("StagingTokenMismatch", error.ErrorId);
             Wording.Approve(error.Message);
             return;
         }
 
-        EtcdTopology resolved = PendingToken.Generate(TopologyResolver.WithStaged(With(given), staging), count => new byte[count]);
+        EtcdTopology resolved = PendingToken.Generate(TopologyResolver.Resolve(With(given), staging), count => new byte[count]);
         PendingToken.Refuse(resolved);
         TopologyRecorder.WriteStaged(resolved, staging);
         byte[] first = File.ReadAllBytes(Path.Combine(staging, "topology.yaml"));
-        TopologyRecorder.WriteStaged(TopologyResolver.WithStaged(With(given), staging), staging);
+        TopologyRecorder.WriteStaged(TopologyResolver.Resolve(With(given), staging), staging);
 
         Assert.Equal(
             result switch { "none" => null, "made" => "etcd-cluster-" + new string('0', 32), _ => result }, resolved.InitialClusterToken);
@@ -79,7 +79,7 @@ public sealed class StagedTopologyTests
         using var folder = new TemporaryFolder();
         TopologyFiles.Export(With("new"), folder["topology.yaml"], withSchema: false, replace: false);
 
-        Assert.Equal("abc", TopologyResolver.WithStaged(With("abc"), folder.Path).InitialClusterToken);
+        Assert.Equal("abc", TopologyResolver.Resolve(With("abc"), folder.Path).InitialClusterToken);
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class StagedTopologyTests
         using var folder = new TemporaryFolder();
         File.WriteAllText(folder["topology.yaml"], "apiVersion: etcdha/v1\nkind: EtcdTopology\nmembres: []\n");
 
-        EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => TopologyResolver.WithStaged(With("abc"), folder.Path));
+        EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => TopologyResolver.Resolve(With("abc"), folder.Path));
 
         Assert.Equal(3, error.Line);
     }

@@ -82,10 +82,10 @@ public sealed class TopologyResolverTests : IDisposable
         TopologyRecorder.WriteStaged(Recorded with { InitialClusterToken = "second", ClusterId = "dead" }, Staging);
 
         Assert.Equal("StagingTokenMismatch", Assert.Throws<EtcdStagingException>(() => TopologyResolver.Resolve(held, Staging)).ErrorId);
-        AssertSame(expected, TopologyResolver.WithFile(held, Staging));
+        AssertSame(expected, TopologyResolver.ResolveFromFile(held, Staging));
 
         File.WriteAllText(new StagingFolder(Staging).TopologyPath, "invalid");
-        AssertSame(expected, TopologyResolver.WithFile(held with { ClusterId = "a1" }, Staging));
+        AssertSame(expected, TopologyResolver.ResolveFromFile(held with { ClusterId = "a1" }, Staging));
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class TopologyResolverTests : IDisposable
         TopologyRecorder.WriteStaged(Recorded, Staging);
         EtcdTopology confirmed = Given with { Path = Export(Recorded with { CaKeyHost = "infra2" }) };
 
-        AssertSame(Recorded with { ControlPlane = null, BackupSchedule = null }, TopologyResolver.WithStaged(confirmed, Staging));
+        AssertSame(Recorded with { ControlPlane = null, BackupSchedule = null }, TopologyResolver.ResolveAfterLock(confirmed, Staging));
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class TopologyResolverTests : IDisposable
     {
         EtcdTopology found = Given with { ClusterId = "dead" };
         TopologyRecorder.WriteStaged(Recorded with { MemberListGuessed = true }, Staging);
-        AssertSame(found, TopologyResolver.WithStagedUnlessGuessed(found, Staging));
+        AssertSame(found, TopologyResolver.ResolveImported(found, Staging));
 
         TopologyRecorder.WriteStaged(Recorded, Staging);
         Assert.Equal("StagingClusterIdMismatch", RefusalOf(found));
@@ -111,7 +111,7 @@ public sealed class TopologyResolverTests : IDisposable
         Assert.Equal("StagingFolderClusterMismatch", RefusalOf(found));
 
         string RefusalOf(EtcdTopology topology)
-            => Assert.Throws<EtcdStagingException>(() => TopologyResolver.WithStagedUnlessGuessed(topology, Staging)).ErrorId;
+            => Assert.Throws<EtcdStagingException>(() => TopologyResolver.ResolveImported(topology, Staging)).ErrorId;
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class TopologyResolverTests : IDisposable
     {
         TopologyRecorder.WriteStaged(Recorded with { InitialClusterToken = "second" }, Staging);
 
-        EtcdTopology resolved = TopologyResolver.WithSettings(TopologyResolver.WithCaKeyHost(Given, StagedTopology.Find(Staging)), Staging);
+        EtcdTopology resolved = TopologyResolver.ResolveSettings(Given, StagedTopology.Find(Staging));
 
         AssertSame(Recorded with { ClusterId = null, ClusterUid = null }, resolved);
     }
@@ -132,9 +132,9 @@ public sealed class TopologyResolverTests : IDisposable
         EtcdTopology edit = file with { BackupSchedule = null };
         EtcdTopology another = Given with { InitialClusterToken = "second" };
 
-        AssertSame(Recorded with { BackupSchedule = ownSchedule.BackupSchedule }, TopologyResolver.WithRecorded(ownSchedule, file));
-        AssertSame(edit, TopologyResolver.WithRecorded(edit, file));
-        AssertSame(another, TopologyResolver.WithRecorded(another, file));
+        AssertSame(Recorded with { BackupSchedule = ownSchedule.BackupSchedule }, TopologyResolver.ResolveExported(ownSchedule, file));
+        AssertSame(edit, TopologyResolver.ResolveExported(edit, file));
+        AssertSame(another, TopologyResolver.ResolveExported(another, file));
     }
 
     private static void AssertSame(EtcdTopology expected, EtcdTopology actual)

@@ -313,7 +313,7 @@ internal sealed partial class ClusterRefresh(ClusterContext context, IEtcdHealth
         EtcdTopology refreshed, Dictionary<string, SurveyedHost> hosts, EtcdTopology? ownStaged, string ca,
         CancellationToken cancellationToken)
     {
-        EtcdTopology before = TopologyResolver.WithCaKeyHost(Given, ownStaged);
+        EtcdTopology before = TopologyResolver.ResolveSettings(Given, ownStaged);
         EtcdMember? old = before.Members.FirstOrDefault(before.HasCaKey);
         if (old is null)
         {
@@ -343,7 +343,8 @@ internal sealed partial class ClusterRefresh(ClusterContext context, IEtcdHealth
     // A host that has lost its member stays listed if it still has an API server, as it does in a migration.
     private EtcdTopology WithoutFormerNodes(EtcdTopology refreshed)
     {
-        EtcdTopology topology = refreshed with { ControlPlane = TopologyResolver.WithSettings(Given, Context.StagingPath).ControlPlane };
+        EtcdTopology recorded = TopologyResolver.ResolveSettings(Given, StagedTopology.Find(Context.StagingPath));
+        EtcdTopology topology = refreshed with { ControlPlane = recorded.ControlPlane };
         foreach (EtcdMember former in Given.Members.Where(old => refreshed.Members.All(m => m.Address != old.Address)))
         {
             bool hasApiServer = Survey.HostAt(former.Address)?.HasApiServer == true;

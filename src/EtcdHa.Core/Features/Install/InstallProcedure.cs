@@ -59,7 +59,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         _keys ??= StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
 
         // The second plan keeps the initial-cluster-token and the CA key host that the first plan has chosen.
-        EtcdTopology topology = _shown is null ? request.Topology : TopologyResolver.WithStaged(_shown.Topology, request.StagingPath);
+        EtcdTopology topology = _shown is null ? request.Topology : TopologyResolver.ResolveAfterLock(_shown.Topology, request.StagingPath);
         var planner = new InstallPlanner(Context) { Inspected = _shown is null && Context.Guard is { } guard ? guard.Facts.Hosts : [] };
         PlanningResult planned = await planner.PlanAsync(request with { Topology = topology, Keys = _keys }, cancellationToken);
         EtcdPlan plan = planned.CompletePlan ?? throw new HostsFailedException();

@@ -39,8 +39,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     public async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
         RestoreCa ca = RequireValidRequest();
-        EtcdTopology topology = TopologyResolver.WithSettings(
-            TopologyResolver.WithCaKeyHost(context.Topology, StagedTopology.Find(context.StagingPath)), context.StagingPath);
+        EtcdTopology topology = TopologyResolver.ResolveSettings(context.Topology, StagedTopology.Find(context.StagingPath));
         Task<RestoreSource> opening = Task.Run(() => _source ??= OpenSource(cancellationToken), cancellationToken);
 
         // Counting the keys takes as long as all the rest, and needs nothing from the hosts.

@@ -74,7 +74,7 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             }
 
             EtcdTopology? old = TopologyFiles.TryLoad(file);
-            EtcdTopology topology = old is null ? Topology : TopologyResolver.WithRecorded(Topology, old);
+            EtcdTopology topology = old is null ? Topology : TopologyResolver.ResolveExported(Topology, old);
             var used = new StagingFolder(FilePaths.New(this, MemberCommand.DefaultStagingOf(Topology)));
             EtcdTopology? staged = WithStagedRecords(topology, used, file);
             topology = staged ?? topology;
@@ -148,7 +148,7 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             return null;
         }
 
-        EtcdTopology recorded = topology.Path == file ? topology : TopologyResolver.WithRecorded(topology, staged);
+        EtcdTopology recorded = topology.Path == file ? topology : TopologyResolver.ResolveExported(topology, staged);
 
         // Without a file, only the current location suggests the folder. It may be that of an earlier cluster on the same hosts.
         bool isRecognized = topology.Path is not null || recorded.InitialClusterToken == staged.InitialClusterToken;

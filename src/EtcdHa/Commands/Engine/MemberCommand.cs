@@ -329,8 +329,9 @@ public abstract class MemberCommand : AsyncCmdlet
 
         // Validate an object as strictly as a file, because PowerShell lets users modify an immutable record.
         TopologyRules.Validate(topology);
-        EtcdTopology resolved =
-            Staging == StagingUse.None ? TopologyResolver.WithFile(topology, staging) : TopologyResolver.Resolve(topology, staging);
+        EtcdTopology resolved = Staging == StagingUse.None
+            ? TopologyResolver.ResolveFromFile(topology, staging)
+            : TopologyResolver.Resolve(topology, staging);
         KnownTopology[] sharing = [.. _known.Where(k => k.Staging == staging)];
         if (sharing.FirstOrDefault(k => TopologyComparison.AreEqual(k.Resolved, resolved)) is { } equal)
         {

@@ -242,7 +242,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             if (Refresh)
             {
                 TopologyRules.Validate(given);
-                given = TopologyResolver.WithFile(given, staging);
+                given = TopologyResolver.ResolveFromFile(given, staging);
             }
             else if (SshTarget is { } host && KubernetesVersion is null && ImportedStaging.FindBuiltOn(host.Host, staging) is { } built)
             {
@@ -334,7 +334,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             return;
         }
 
-        EtcdTopology topology = refreshes ? found.Topology : TopologyResolver.WithStagedUnlessGuessed(found.Topology, staging);
+        EtcdTopology topology = refreshes ? found.Topology : TopologyResolver.ResolveImported(found.Topology, staging);
         topology = topology with { Name = Name ?? topology.Name };
         StagedEdit.Refuse(refreshes ? cluster.Topology : topology, staging);
         foreach (Message warning in found.Warnings)

@@ -51,7 +51,7 @@ public sealed class CaKeyPlacementTests
         CaKeyPlacement.Record(run.Topology, cluster.StagingPath, text => Assert.Fail($"{text}"));
 
         Assert.Equal("infra0", TopologyFiles.Load(file).CaKeyHost);
-        cluster.Topology = TopologyResolver.WithStaged(held, cluster.StagingPath);
+        cluster.Topology = TopologyResolver.ResolveAfterLock(held, cluster.StagingPath);
         Assert.Equal("infra0", cluster.Topology.CaKeyHost);
         Assert.True((await cluster.PlanAsync()).IsEmpty);
     }
