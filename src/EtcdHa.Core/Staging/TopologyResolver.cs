@@ -59,6 +59,32 @@ internal static class TopologyResolver
         return isGuess ? found : WithStaged(found, stagingPath);
     }
 
+    /// <summary>
+    /// For the facts and the choice of a backup, which must recognize the cluster even if the copies disagree. The staged copy supplies a
+    /// missing ID or UID, and replaces a generated token. It is not checked.
+    /// </summary>
+    public static EtcdTopology ResolveLeniently(EtcdTopology topology, string stagingPath)
+    {
+        if (StagedTopology.Find(stagingPath) is not { } staged)
+        {
+            return topology;
+        }
+
+        return topology with
+        {
+            ClusterId = topology.ClusterId ?? staged.ClusterId,
+            ClusterUid = topology.ClusterUid ?? staged.ClusterUid,
+            InitialClusterToken = topology.InitialClusterTokenGenerated ? staged.InitialClusterToken : topology.InitialClusterToken,
+        };
+    }
+
+    /// <summary>For the facts of a restore, which starts without the recorded backup schedule, but installs it.</summary>
+    public static EtcdTopology ResolveForRestoreGuard(EtcdTopology topology, string stagingPath)
+    {
+        EtcdTopology recorded = WithSettings(topology, StagedTopology.Find(stagingPath));
+        return ResolveLeniently(topology, stagingPath) with { BackupSchedule = recorded.BackupSchedule };
+    }
+
     // Takes the ID, the UID, the token and caKeyHost. A file that now describes another cluster is ignored.
     private static EtcdTopology WithFile(EtcdTopology topology, string stagingPath)
     {

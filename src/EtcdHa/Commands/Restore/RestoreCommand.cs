@@ -191,11 +191,11 @@ public abstract class RestoreCommand : ProcedureCommand
         }
 
         string staging = FilePaths.New(this, stagingPath ?? DefaultStagingOf(known));
-        EtcdTopology? staged = StagedTopology.Find(staging);
+        EtcdTopology resolved = TopologyResolver.ResolveLeniently(known, staging);
         return choice with
         {
-            Uid = SourceCluster ?? known.ClusterUid ?? staged?.ClusterUid,
-            ClusterId = known.ClusterId ?? staged?.ClusterId,
+            Uid = SourceCluster ?? resolved.ClusterUid,
+            ClusterId = resolved.ClusterId,
             Staged = new StagingFolder(staging).Record,
         };
     }
