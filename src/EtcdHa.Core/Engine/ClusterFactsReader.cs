@@ -48,12 +48,14 @@ internal sealed class ClusterFactsReader(
     /// <summary>A query of a higher layer that runs in the same batch as the inspection of a member's host.</summary>
     public Func<EtcdMember, HostQuery>? ExtraQuery { get; init; }
 
+    /// <param name="resolved">Becomes <see cref="ClusterFacts.Topology"/>. It may know more than the topology of the queries.</param>
     /// <param name="members">The members whose hosts are inspected.</param>
-    public async Task<ClusterFacts> ReadAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
+    public async Task<ClusterFacts> ReadAsync(
+        EtcdTopology resolved, IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Limits.Cutoff);
-        Task<ClusterFacts> inspecting = InspectAsync(parts.HasFlag(FactParts.Hosts) ? members : [], parts, limit.Token);
+        Task<ClusterFacts> inspecting = InspectAsync(resolved, parts.HasFlag(FactParts.Hosts) ? members : [], parts, limit.Token);
         Task<ClusterFacts> reading = WithEtcdAsync(inspecting, parts, limit.Token);
         LostHost[] returned = await new LostHostProbe(topology, etcd).ReturnedAsync(inspecting, reading, limit.Token);
         ClusterFacts facts = await WithHistoryAsync(await reading with { ReturnedHosts = returned }, limit.Token);
@@ -136,7 +138,8 @@ internal sealed class ClusterFactsReader(
         return silent.Select(member => member.Name).Zip(states).ToDictionary();
     }
 
-    private async Task<ClusterFacts> InspectAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
+    private async Task<ClusterFacts> InspectAsync(
+        EtcdTopology resolved, IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
     {
         var found = new HostFacts?[members.Count];
         var errors = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
@@ -187,7 +190,7 @@ internal sealed class ClusterFactsReader(
         });
         await waits.EndAsync();
 
-        return WithStagingFolder(found.OfType<HostFacts>()) with
+        return new(resolved, ReadStagingFolder(), [.. found.OfType<HostFacts>()], clock.GetUtcNow())
         {
             Parts = parts,
             HostErrors = errors,
@@ -427,26 +430,9 @@ internal sealed class ClusterFactsReader(
         return facts;
     }
 
-    private ClusterFacts WithStagingFolder(IEnumerable<HostFacts> inspected)
+    private StagedFacts ReadStagingFolder()
     {
-        // The staged topology supplies a missing cluster ID or token. For example, a restore has no token yet, because it generates one
-        // later.
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
-        EtcdTopology known = topology with
-        {
-            ClusterId = topology.ClusterId ?? staged?.ClusterId,
-            ClusterUid = topology.ClusterUid ?? staged?.ClusterUid,
-            InitialClusterToken = (topology.InitialClusterTokenGenerated ? staged ?? topology : topology).InitialClusterToken,
-
-            // Only a restore gets a topology whose recorded settings have not been read yet.
-            BackupSchedule = Request is { Operation: ClusterOperation.Restore }
-                ? TopologyResolver.ResolveSettings(topology, staged).BackupSchedule : topology.BackupSchedule,
-        };
-        return new(known, ReadStagingFolder(staged), [.. inspected], clock.GetUtcNow());
-    }
-
-    private StagedFacts ReadStagingFolder(EtcdTopology? staged)
-    {
         var folder = new StagingFolder(stagingPath);
         return new(stagingPath)
         {

@@ -206,21 +206,24 @@ internal sealed class ClusterGuard(
 
     private async Task CheckAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
+        EtcdTopology resolved = request.Operation == ClusterOperation.Restore
+            ? TopologyResolver.ResolveForRestoreGuard(topology, stagingPath)
+            : TopologyResolver.ResolveLeniently(topology, stagingPath);
         FactParts parts = request.RollsBack ? FactParts.Hosts | FactParts.UidKeys : FactParts.Hosts;
-        Facts = await _reader.ReadAsync(members, parts, cancellationToken);
+        Facts = await _reader.ReadAsync(resolved, members, parts, cancellationToken);
 
         // An interrupted command can leave a member between its old and its new pod. The next run must not take it for a failed one.
         Poll poll = new(clock, RestartTimeout, RestartPause);
         while (await IsAnyRestartingAsync(cancellationToken) && await poll.NextAsync(cancellationToken))
         {
-            Facts = await _reader.ReadAsync(members, parts, cancellationToken);
+            Facts = await _reader.ReadAsync(resolved, members, parts, cancellationToken);
         }
 
         // A new cluster can reach its first quorum during the inspection. Its members would then appear to have lost their data.
         bool mayHaveJustFormed = Facts.Topology.ClusterId is null && Facts.IsBootstrapped && Facts.WithoutData.Any();
         if (mayHaveJustFormed && SafetyRules.Refusal(Facts, request) is not null)
         {
-            Facts = await _reader.ReadAsync(members, parts, cancellationToken);
+            Facts = await _reader.ReadAsync(resolved, members, parts, cancellationToken);
         }
 
         // Only its database shows whether an unhealthy member has data that the others have lost.

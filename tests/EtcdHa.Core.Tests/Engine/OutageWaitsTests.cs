@@ -73,7 +73,7 @@ public sealed class OutageWaitsTests : IAsyncLifetime
             Request = new RestoreRequest([Survivor]),
         };
 
-        Task<ClusterFacts> reading = reader.ReadAsync(Topology.Members, FactParts.Hosts, Token);
+        Task<ClusterFacts> reading = reader.ReadAsync(Topology, Topology.Members, FactParts.Hosts, Token);
         await HangGuard.UntilAsync(() => Etcd.QueryCount > 0 && _tunnels > 0 && _peerTunnels > 0);
         _deadLogin.SetException(new EtcdSshException(EtcdError.SshNoAnswer, Lost, 10));
 
@@ -88,7 +88,8 @@ public sealed class OutageWaitsTests : IAsyncLifetime
         FakeHealth etcd = Etcd with { IsHealthy = (_, _) => false, Answers = member => member == Survivor };
         var reader = new ClusterFactsReader(Topology, files["staging"], hosts, etcd, TimeProvider.System);
 
-        Task<ClusterFacts> reading = reader.ReadAsync(Topology.Members, FactParts.Hosts | FactParts.Quorum | FactParts.Peers, Token);
+        Task<ClusterFacts> reading =
+            reader.ReadAsync(Topology, Topology.Members, FactParts.Hosts | FactParts.Quorum | FactParts.Peers, Token);
         await HangGuard.UntilAsync(() => _tunnels > 0 && _peerTunnels > 0);
         _deadLogin.SetException(new EtcdSshException(EtcdError.SshNoAnswer, Lost, 10));
 

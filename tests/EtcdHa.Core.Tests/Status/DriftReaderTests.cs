@@ -4,6 +4,7 @@ using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Staging;
 using EtcdHa.Core.Status.Collect;
 using EtcdHa.Core.Status.Findings;
 using EtcdHa.Core.Status.Views;
@@ -162,6 +163,7 @@ public sealed class DriftReaderTests
             ExtraQuery = drift.QueryOf,
         };
         const FactParts Parts = FactParts.Detailed & FactParts.OverSsh;
-        return await drift.CompleteAsync(await reader.ReadAsync(cluster.Topology.Members, Parts, token), token);
+        EtcdTopology resolved = TopologyResolver.ResolveLeniently(cluster.Topology, cluster.StagingPath);
+        return await drift.CompleteAsync(await reader.ReadAsync(resolved, cluster.Topology.Members, Parts, token), token);
     }
 }

@@ -62,6 +62,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
             mismatch = e;
         }
 
+        EtcdTopology resolved = TopologyResolver.ResolveLeniently(topology, stagingPath);
         using var connections = new SshConnectionPool();
         SshAccess ssh = new(connections.CreateConnector(_ => connector), targets);
         await using ClusterHosts hosts = new(ssh.Connector, member => targets.Resolve(member, topology));
@@ -88,7 +89,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         Task<ClusterFacts> checking = options.Parts.HasFlag(FactParts.ControlPlane)
             ? apiServers.ReadAsync(reader.Queried, limit.Token)
             : reader.Queried;
-        ClusterFacts facts = await reader.ReadAsync(topology.Members, options.Parts, cancellationToken);
+        ClusterFacts facts = await reader.ReadAsync(resolved, topology.Members, options.Parts, cancellationToken);
         ClusterFacts controlPlane = await checking;
         facts = facts with
         {
