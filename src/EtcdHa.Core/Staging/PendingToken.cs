@@ -5,7 +5,6 @@ namespace EtcdHa.Core.Staging;
 /// <summary>An initial-cluster-token that is still to be generated. The first command that can save the token generates it.</summary>
 internal static class PendingToken
 {
-    // Whether the topology's initial-cluster-token is still to be generated.
     public static bool IsIn(EtcdTopology topology)
         => topology is { InitialClusterToken: null, InitialClusterTokenGenerated: true };
 
