@@ -3,71 +3,32 @@ using EtcdHa.Core.Configuration.Yaml;
 
 namespace EtcdHa.Core.Configuration.Topology;
 
-/// <summary>Reads and writes the <c>backupSchedule</c> field of a topology file.</summary>
+/// <summary>The fields of <c>backupSchedule</c> in a topology file.</summary>
 internal static class BackupScheduleFields
 {
     private const string TimeFormat = @"hh\:mm";
 
+    public static readonly FieldTable<EtcdBackupCopySettings> Copy = new FieldTable<EtcdBackupCopySettings>(new())
+        .RequiredText("command", c => c.Command, (c, v) => c with { Command = v })
+        .Text("credentialsFile", c => c.CredentialsFile, (c, v) => c with { CredentialsFile = v })
+        .Duration("timeout", c => c.Timeout, (c, v) => c with { Timeout = v })
+        .Text("encryptionCertificate", c => c.EncryptionCertificate, (c, v) => c with { EncryptionCertificate = v })
+        .Flag("allowUnencrypted", c => c.AllowUnencrypted, (c, v) => c with { AllowUnencrypted = v });
+
+    public static readonly FieldTable<EtcdBackupScheduleSettings> Schedule = new FieldTable<EtcdBackupScheduleSettings>(new())
+        .Duration("interval", s => s.Interval, (s, v) => s with { Interval = v }).AlwaysWritten()
+        .Custom("timeOfDay", s => s.TimeOfDay, (s, map) => s with { TimeOfDay = ReadTimeOfDay(map) }, WriteTimeOfDay)
+        .Number("keepLast", s => s.KeepLast, (s, v) => s with { KeepLast = v }).AlwaysWritten()
+        .Number("keepDaily", s => s.KeepDaily, (s, v) => s with { KeepDaily = v })
+        .Flag("pruneDailyOnLowDisk", s => s.PruneDailyOnLowDisk, (s, v) => s with { PruneDailyOnLowDisk = v })
+        .Number("keepWeekly", s => s.KeepWeekly, (s, v) => s with { KeepWeekly = v })
+        .Mapping("copy", Copy, s => s.Copy, (s, v) => s with { Copy = v }, what: "backupSchedule.copy");
+
     public static string Format(TimeSpan timeOfDay) => timeOfDay.ToString(TimeFormat, CultureInfo.InvariantCulture);
 
-    public static EtcdBackupScheduleSettings? Read(YamlMapReader topology)
-    {
-        if (topology.Map("backupSchedule", "backupSchedule", TopologyFileFields.BackupSchedule) is not { } map)
-        {
-            return null;
-        }
-
-        var defaults = new EtcdBackupScheduleSettings();
-        return new()
-        {
-            Interval = map.Duration("interval") ?? defaults.Interval,
-            TimeOfDay = ReadTimeOfDay(map),
-            KeepLast = map.Number("keepLast") ?? defaults.KeepLast,
-            KeepDaily = map.Number("keepDaily") ?? 0,
-            PruneDailyOnLowDisk = map.Boolean("pruneDailyOnLowDisk") ?? false,
-            KeepWeekly = map.Number("keepWeekly") ?? 0,
-            Copy = map.Map("copy", "backupSchedule.copy", TopologyFileFields.BackupCopy) is { } copy ? ReadCopy(copy) : null,
-        };
-    }
-
-    public static void Write(YamlLines yaml, EtcdBackupScheduleSettings? schedule)
-    {
-        if (schedule is null)
-        {
-            return;
-        }
-
-        yaml.Line(0, "backupSchedule:");
-        yaml.Duration(2, "interval", schedule.Interval);
-        if (schedule.TimeOfDay is { } time)
-        {
-            // Without quotes, a YAML 1.1 parser reads 12:30 as a base-60 number.
-            yaml.Line(2, $"timeOfDay: {YamlText.Quoted(Format(time))}");
-        }
-
-        yaml.Number(2, "keepLast", schedule.KeepLast);
-        yaml.Number(2, "keepDaily", schedule.KeepDaily.Unless(0));
-        yaml.Flag(2, "pruneDailyOnLowDisk", schedule.PruneDailyOnLowDisk ? true : null);
-        yaml.Number(2, "keepWeekly", schedule.KeepWeekly.Unless(0));
-        if (schedule.Copy is { } copy)
-        {
-            yaml.Line(2, "copy:");
-            yaml.Text(4, "command", copy.Command);
-            yaml.Text(4, "credentialsFile", copy.CredentialsFile);
-            yaml.Duration(4, "timeout", copy.Timeout.Unless(new EtcdBackupCopySettings().Timeout));
-            yaml.Text(4, "encryptionCertificate", copy.EncryptionCertificate);
-            yaml.Flag(4, "allowUnencrypted", copy.AllowUnencrypted ? true : null);
-        }
-    }
-
-    private static EtcdBackupCopySettings ReadCopy(YamlMapReader copy) => new()
-    {
-        Command = copy.RequiredText("command"),
-        CredentialsFile = copy.Text("credentialsFile"),
-        Timeout = copy.Duration("timeout") ?? new EtcdBackupCopySettings().Timeout,
-        EncryptionCertificate = copy.Text("encryptionCertificate"),
-        AllowUnencrypted = copy.Boolean("allowUnencrypted") ?? false,
-    };
+    // Without quotes, a YAML 1.1 parser reads 12:30 as a base-60 number.
+    private static void WriteTimeOfDay(YamlLines yaml, int column, TimeSpan? time)
+        => yaml.Line(column, $"timeOfDay: {YamlText.Quoted(Format(time!.Value))}");
 
     private static TimeSpan? ReadTimeOfDay(YamlMapReader map)
     {

@@ -45,23 +45,12 @@ internal static class EnvironmentFields
             : throw map.Error(reference.Node, EtcdError.TopologyFileFieldMissing, "fieldRef of environment variable", "fieldPath");
     }
 
-    public static EtcdEnvironmentVariable Read(YamlMapReader map) => Read(map, valueIsOptional: false);
+    /// <summary>Reads <c>extraEnvs</c> of a topology or a member.</summary>
+    public static EtcdEnvironmentVariable[] ReadAll(YamlMapReader parent)
+        => [.. parent.Maps("extraEnvs", "environment variable", Variable).Select(map => Read(map, valueIsOptional: false))];
 
-    /// <summary>Writes <c>extraArgs</c> and <c>extraEnvs</c> as lists.</summary>
-    public static void Write(
-        YamlLines yaml, int column, IReadOnlyList<EtcdNameValue> arguments, IReadOnlyList<EtcdEnvironmentVariable> variables)
+    public static void Write(YamlLines yaml, int column, IReadOnlyList<EtcdEnvironmentVariable> variables)
     {
-        if (arguments.Count > 0)
-        {
-            yaml.Line(column, "extraArgs:");
-        }
-
-        foreach (EtcdNameValue argument in arguments)
-        {
-            yaml.Text(column, "- name", argument.Name);
-            yaml.Text(column + 2, "value", argument.Value);
-        }
-
         if (variables.Count > 0)
         {
             yaml.Line(column, "extraEnvs:");

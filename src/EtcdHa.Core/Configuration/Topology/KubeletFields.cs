@@ -8,48 +8,19 @@ namespace EtcdHa.Core.Configuration.Topology;
 /// <summary>Reads, writes and validates the <c>kubelet</c> field of a topology or a member.</summary>
 internal static partial class KubeletFields
 {
-    public static readonly string[] Names =
-        ["dropInPath", "configPath", "generation", "cgroupDriver", "containerRuntimeEndpoint", "settings"];
+    public static readonly FieldTable<EtcdKubeletOptions> Table = new FieldTable<EtcdKubeletOptions>(new())
+        .Text("dropInPath", k => k.DropInPath, (k, v) => k with { DropInPath = v })
+        .Text("configPath", k => k.ConfigPath, (k, v) => k with { ConfigPath = v })
+        .Choice("generation", k => k.Generation, (k, v) => k with { Generation = v })
+        .Text("cgroupDriver", k => k.CgroupDriver, (k, v) => k with { CgroupDriver = v })
+        .Text("containerRuntimeEndpoint", k => k.ContainerRuntimeEndpoint, (k, v) => k with { ContainerRuntimeEndpoint = v })
+        .Custom(
+            "settings", k => k.Settings,
+            (k, map) => map.Json("settings") is { Count: > 0 } settings ? k with { Settings = settings.ToJsonString() } : k,
+            (yaml, column, settings) => yaml.Fields(column, new JsonObject { ["settings"] = Parse(settings!) }));
 
     // Users must not set these fields, because EtcdHa checks the kubelet's health at the default address and port.
     private static readonly string[] HealthFields = ["healthzBindAddress", "healthzPort"];
-
-    public static EtcdKubeletOptions Read(YamlMapReader parent)
-    {
-        if (parent.Map("kubelet", "kubelet", Names) is not { } map)
-        {
-            return new();
-        }
-
-        return new()
-        {
-            DropInPath = map.Text("dropInPath"),
-            ConfigPath = map.Text("configPath"),
-            Generation = TopologyFileReader.Choice<EtcdKubeletGeneration>(map, "generation"),
-            CgroupDriver = map.Text("cgroupDriver"),
-            ContainerRuntimeEndpoint = map.Text("containerRuntimeEndpoint"),
-            Settings = map.Json("settings") is { Count: > 0 } settings ? settings.ToJsonString() : null,
-        };
-    }
-
-    public static void Write(YamlLines yaml, int column, EtcdKubeletOptions kubelet)
-    {
-        if (kubelet == new EtcdKubeletOptions())
-        {
-            return;
-        }
-
-        yaml.Line(column, "kubelet:");
-        yaml.Text(column + 2, "dropInPath", kubelet.DropInPath);
-        yaml.Text(column + 2, "configPath", kubelet.ConfigPath);
-        yaml.Text(column + 2, "generation", kubelet.Generation?.ToString());
-        yaml.Text(column + 2, "cgroupDriver", kubelet.CgroupDriver);
-        yaml.Text(column + 2, "containerRuntimeEndpoint", kubelet.ContainerRuntimeEndpoint);
-        if (kubelet.Settings is not null)
-        {
-            yaml.Fields(column + 2, new JsonObject { ["settings"] = Parse(kubelet.Settings) });
-        }
-    }
 
     /// <exception cref="EtcdTopologyException"><c>KubeletOptionInvalid</c>.</exception>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>

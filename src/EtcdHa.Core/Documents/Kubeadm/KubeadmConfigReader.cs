@@ -136,7 +136,7 @@ internal sealed class KubeadmConfigReader
 
     // Before v1beta4, extraArgs is a map, which kubeadm sorts by name. In v1beta4, it is a list that keeps its order.
     private EtcdNameValue[] ExtraArgs(YamlMapReader local) => _fields.ApiVersion == KubeadmApiVersions.WithLists
-        ? [.. local.Maps("extraArgs", "extra argument", TopologyFileFields.NameValue)
+        ? [.. local.Maps("extraArgs", "extra argument", ArgumentFields.Names)
             .Select(a => new EtcdNameValue(a.RequiredText("name"), a.Text("value") ?? ""))]
         : [.. local.Pairs("extraArgs", "extraArgs of etcd.local").OrderBy(a => a.Name, StringComparer.Ordinal)
             .Select(a => new EtcdNameValue(a.Name, a.Value))];

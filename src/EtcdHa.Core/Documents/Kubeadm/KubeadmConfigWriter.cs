@@ -92,7 +92,8 @@ internal static class KubeadmConfigWriter
         yaml.List(8, "peerCertSANs", [.. config.PeerCertSans.Select(YamlText.Quoted)]);
         if (config.HasLists)
         {
-            EnvironmentFields.Write(yaml, 8, config.ExtraArgs, config.ExtraEnvs);
+            ArgumentFields.Write(yaml, 8, config.ExtraArgs);
+            EnvironmentFields.Write(yaml, 8, config.ExtraEnvs);
             return;
         }
 

@@ -141,6 +141,16 @@ public sealed class TopologyFileTests
         Assert.NotEmpty(error.RecommendedAction);
     }
 
+    [Fact]
+    public void Errors_keep_their_own_order_of_fields()
+    {
+        EtcdTopologyException unknown = Assert.Throws<EtcdTopologyException>(() => TopologyFile.Read(Head + "bogus: 1", "f"));
+        EtcdTopologyException first = Assert.Throws<EtcdTopologyException>(() => TopologyFile.Read(Head + "managedBy: 1\ndataDir: 1", "f"));
+
+        Assert.Contains("dataDir, certificatesDir, image, omitArgs", unknown.RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains("dataDir", first.Message, StringComparison.Ordinal);
+    }
+
     // A mapping is the format of kubeadm's v1beta3 and earlier. Values need no quotes.
     [Theory]
     [InlineData("extraArgs:\n  quota-backend-bytes: 8589934592\n  pre-vote: true\n")]

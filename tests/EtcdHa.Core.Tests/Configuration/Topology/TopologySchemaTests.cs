@@ -29,13 +29,16 @@ public sealed class TopologySchemaTests
     [Fact]
     public void The_schema_lists_and_describes_every_field_of_the_reader()
     {
-        AssertFields(TopologyFileFields.Topology, _schema);
-        AssertFields(TopologyFileFields.Member, Definition("member"));
-        AssertFields(TopologyFileFields.NameValue, Definition("nameValue"));
-        AssertFields(KubeletFields.Names, Definition("kubelet"));
+        AssertFields(TopologyFields.Topology.Names, _schema);
+        AssertFields(TopologyFields.Member.Names, Definition("member"));
+        AssertFields(ArgumentFields.Names, Definition("nameValue"));
+        AssertFields(KubeletFields.Table.Names, Definition("kubelet"));
         AssertFields(EnvironmentFields.Variable, Definition("variable"));
-        AssertFields(TopologyFileFields.Ssh, Definition("ssh"));
-        AssertFields(TopologyFileFields.SshTarget, Definition("sshTarget"));
+        AssertFields(PatchFields.Names, Definition("patch"));
+        AssertFields(BackupScheduleFields.Schedule.Names, Definition("backupSchedule"));
+        AssertFields(BackupScheduleFields.Copy.Names, Definition("backupCopy"));
+        AssertFields(SshFields.Settings.Names, Definition("ssh"));
+        AssertFields(SshFields.Target.Names, Definition("sshTarget"));
     }
 
     [Fact]
@@ -43,8 +46,20 @@ public sealed class TopologySchemaTests
     {
         Assert.Equal(KeyAlgorithmNames.All, Values(_schema, "encryptionAlgorithm"));
         Assert.Equal(KubeadmApiVersions.All, Values(_schema, "kubeadmApiVersion"));
+        Assert.Equal(Enum.GetNames<EtcdManager>(), Values(_schema, "managedBy"));
+        Assert.Equal(Enum.GetNames<EtcdKubeletGeneration>(), Values(Definition("kubelet"), "generation"));
         Assert.Equal(Enum.GetNames<EtcdSudoMode>(), Values(Definition("ssh"), "sudoMode"));
         Assert.Equal(Enum.GetNames<EtcdHostKeyPolicy>(), Values(Definition("ssh"), "hostKeyPolicy"));
+    }
+
+    // Without imageRepository, the property is null, and the Kubernetes version determines the repository.
+    [Fact]
+    public void A_default_in_the_schema_is_the_value_of_an_absent_field()
+    {
+        AssertDefaults(TopologyFields.Topology, _schema, "apiVersion: v, kind: k, kubernetesVersion: v,", except: "imageRepository");
+        AssertDefaults(TopologyFields.Member, Definition("member"), "name: a, address: b,");
+        AssertDefaults(BackupScheduleFields.Schedule, Definition("backupSchedule"), "");
+        AssertDefaults(BackupScheduleFields.Copy, Definition("backupCopy"), "command: c,");
     }
 
     // apiVersion and kind describe the file. FieldPath is the only value below valueFrom.
@@ -79,6 +94,16 @@ public sealed class TopologySchemaTests
         Assert.All(
             fields.Where(field => string.IsNullOrEmpty(field.Value.GetDescription())),
             field => Assert.Equal($"#/$defs/ssh/properties/{field.Key}", field.Value.GetRef()?.OriginalString));
+    }
+
+    private static void AssertDefaults<T>(FieldTable<T> table, JsonSchema mapping, string required, string? except = null)
+        where T : class
+    {
+        Assert.All(
+            mapping.GetProperties()!.Where(field => field.Key != except && field.Value.GetDefault() is not null),
+            field => Assert.Equal(Read(""), Read($"{field.Key}: {field.Value.GetDefault()!.ToJsonString()}")));
+
+        T Read(string field) => table.Read(new("f", "mapping", YamlTree.Parse($"{{{required} {field}}}"), table.Names));
     }
 
     private static IEnumerable<string> Values(JsonSchema mapping, string field)
