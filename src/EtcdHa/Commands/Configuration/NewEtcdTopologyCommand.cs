@@ -45,6 +45,8 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     private const string WithToken = "WithToken";
     private const string WithoutToken = "WithoutToken";
 
+    private static readonly EtcdTopology Defaults = new() { Members = [], KubernetesVersion = "" };
+
     private readonly List<EtcdMember> _members = [];
 
     /// <summary>
@@ -119,36 +121,36 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
 
     /// <summary>The etcd data directory on the hosts.</summary>
     [Parameter, ValidateNotNullOrEmpty]
-    public string DataDir { get; set; } = EtcdTopology.DefaultDataDirectory;
+    public string DataDir { get; set; } = Defaults.DataDir;
 
     /// <summary>The certificates directory on the hosts.</summary>
     [Parameter, ValidateNotNullOrEmpty]
-    public string CertificatesDir { get; set; } = EtcdTopology.DefaultCertificatesDirectory;
+    public string CertificatesDir { get; set; } = Defaults.CertificatesDir;
 
     /// <summary>The client port for members that do not specify one.</summary>
     [Parameter]
-    public int ClientPort { get; set; } = 2379;
+    public int ClientPort { get; set; } = Defaults.ClientPort;
 
     /// <summary>The peer port for members that do not specify one.</summary>
     [Parameter]
-    public int PeerPort { get; set; } = 2380;
+    public int PeerPort { get; set; } = Defaults.PeerPort;
 
     /// <summary>The loopback port for metrics and probes, for members that do not specify one.</summary>
     [Parameter]
-    public int MetricsPort { get; set; } = 2381;
+    public int MetricsPort { get; set; } = Defaults.MetricsPort;
 
     /// <summary>Key algorithm of all certificates: RSA-2048 (kubeadm's default), RSA-3072, RSA-4096, ECDSA-P256, or ECDSA-P384 (kubeadm
     /// 1.34 and newer).</summary>
     [Parameter, KeyAlgorithmTransformation]
-    public EtcdKeyAlgorithm EncryptionAlgorithm { get; set; } = EtcdKeyAlgorithm.Rsa2048;
+    public EtcdKeyAlgorithm EncryptionAlgorithm { get; set; } = Defaults.EncryptionAlgorithm;
 
     /// <summary>The validity period of all certificates except the CA, as a TimeSpan or a duration such as 8760h (the default).</summary>
     [Parameter, DurationTransformation]
-    public TimeSpan CertificateValidityPeriod { get; set; } = TimeSpan.FromHours(8760);
+    public TimeSpan CertificateValidityPeriod { get; set; } = Defaults.CertificateValidityPeriod;
 
     /// <summary>The validity period of the CA, as a TimeSpan or a duration such as 87600h (the default).</summary>
     [Parameter, DurationTransformation]
-    public TimeSpan CaCertificateValidityPeriod { get; set; } = TimeSpan.FromHours(87600);
+    public TimeSpan CaCertificateValidityPeriod { get; set; } = Defaults.CaCertificateValidityPeriod;
 
     /// <summary>
     /// The member whose host gets the CA's private key. By default, the first member gets the key when a new cluster is installed.
@@ -207,7 +209,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     /// kubeadm API v1beta4, that setting was apiServer.timeoutForControlPlane.
     /// </summary>
     [Parameter, DurationTransformation]
-    public TimeSpan HealthCheckTimeout { get; set; } = TimeSpan.FromMinutes(4);
+    public TimeSpan HealthCheckTimeout { get; set; } = Defaults.HealthCheckTimeout;
 
     /// <summary>Extra etcd arguments, as name=value strings or a hashtable such as @{ 'quota-backend-bytes' = 8GB }.</summary>
     [Parameter]
