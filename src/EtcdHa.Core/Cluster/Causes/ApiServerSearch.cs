@@ -59,7 +59,7 @@ internal sealed class ApiServerSearch(HostSession session, string host, int port
 
     private static List<PodFault> FindFaults(PodChecks checks, PodSymptoms symptoms)
     {
-        List<PodFault?> hostFaults = [checks.FindStoppedRuntime(), checks.FindDriverMismatch(isSuspect: true), checks.FindSwap()];
+        List<PodFault?> hostFaults = [.. checks.FindHostFaults(isSuspect: true)];
 
         // A load balancer may have the same port on another address, so the log must confirm the conflict.
         if (symptoms.LastErrors.Contains("address already in use", StringComparison.Ordinal))
@@ -149,17 +149,13 @@ internal sealed class ApiServerSearch(HostSession session, string host, int port
     {
         HostQuery[] queries =
         [
-            ApiServerFacts.Query, RuntimeCheck.Facts, SwapCheck.Facts, new(PortCheck.Script(ProcessScan.KubernetesFolder, [port])),
+            ApiServerFacts.Query, .. HostChecks.ForApiServer.Select(check => check.QueryForApiServer(port)),
             new($"{PodSymptoms.KernelScript(Pod)}\n{PodSymptoms.KubeletScript(Pod)}".ReplaceLineEndings("\n")),
             ProcessStart.OfApiServer, new(PodLog.Script(Pod)),
         ];
         HostAnswer answer = await session.QueryAsync(queries, cancellationToken, mayFail: true);
         PodSymptoms symptoms = SymptomsOf(answer);
-        CheckResult[] results =
-        [
-            PortCheck.CheckApiServer(port, answer), .. RuntimeCheck.Evaluate(answer, dedicated: null),
-            .. SwapCheck.Evaluate(answer, allowsSwap: false),
-        ];
+        CheckResult[] results = [.. HostChecks.ForApiServer.SelectMany(check => check.EvaluateForApiServer(port, answer))];
         PodChecks checks = new(host, symptoms, results, answer)
         {
             IsDown = !symptoms.IsRunning && symptoms.Manifest is not null,

@@ -18,9 +18,6 @@ namespace EtcdHa.Core.Cluster.Causes;
 /// <param name="isSuspect">Whether the member is not healthy.</param>
 internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnswer answer, ClockSample? clock)
 {
-    private static readonly IHostCheck[] AllChecks =
-        [new AddressCheck(), new PortCheck(), new RuntimeCheck(), new SwapCheck(), new DiskSpaceCheck(), new DataAccessCheck()];
-
     public EtcdMember Member => subject.Member;
 
     public bool IsSuspect => isSuspect;
@@ -59,12 +56,13 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
 
     private CommandLine Start => subject.Kind.StartCommand(Symptoms.Unit?.Name);
 
-    private CheckResult[] Results => field ??= [.. Checks(subject, isSuspect).SelectMany(check => check.Evaluate(subject, answer))];
+    private CheckResult[] Results
+        => field ??= [.. HostChecks.ForCauseSearch(subject.Kind, isSuspect).SelectMany(check => check.Evaluate(subject, answer))];
 
     public static IEnumerable<HostQuery> Queries(CheckSubject subject, bool isSuspect) =>
     [
         new(ClockSample.Script("first")),
-        .. Checks(subject, isSuspect).Select(check => check.Query(subject)),
+        .. HostChecks.ForCauseSearch(subject.Kind, isSuspect).Select(check => check.Query(subject)),
         HostFirewall.Query,
         HostSymptoms.Query(subject.Topology, subject.Member),
         PeerCertificate(subject),
@@ -84,9 +82,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
         [
             FindFullDisk(),
             FindInaccessibleData(),
-            Pod.FindStoppedRuntime(),
-            Pod.FindDriverMismatch(isSuspect),
-            Pod.FindSwap(),
+            .. Pod.FindHostFaults(isSuspect),
             Pod.FindPortInUse(Symptoms.Etcd.IsDisplaced),
         ];
         causes.AddRange(hostFaults.OfType<PodFault>().Select(ToCause));
@@ -155,15 +151,6 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
             LastExit = IsDown ? Symptoms.LastLine : null,
             Activity = DescribeActivity(),
         };
-    }
-
-    private static IEnumerable<IHostCheck> Checks(CheckSubject subject, bool isSuspect)
-    {
-        return AllChecks.Where(check => (isSuspect || RunsForHealthyMember(check)) && check.AppliesTo(subject.Kind));
-
-        // A node's etcd can be healthy for minutes between two restarts, so its cgroup driver is always compared.
-        bool RunsForHealthyMember(IHostCheck check)
-            => check is PortCheck || (check is RuntimeCheck && subject.Kind == HostKind.KubernetesNode);
     }
 
     private static HostQuery<PlacedCertificate?> PeerCertificate(CheckSubject subject)

@@ -19,7 +19,7 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
     /// <summary>How long to wait before a second query, if <see cref="HasKubeletJustFailed"/>.</summary>
     public static readonly TimeSpan KubeletStartTime = TimeSpan.FromSeconds(2);
 
-    private static readonly Dictionary<EtcdHostCheckKind, string> Subjects = new()
+    private static readonly OrderedDictionary<EtcdHostCheckKind, string> Subjects = new()
     {
         [EtcdHostCheckKind.Address] = "the address",
         [EtcdHostCheckKind.Port] = "a port in use",
@@ -72,9 +72,7 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
     public bool HasKubeletJustFailed => IsDown && IsKubeletRunning && symptoms.KubeletLogs("Failed with result");
 
     /// <summary>What the host checks have found to be in order, such as "swap".</summary>
-    public IEnumerable<string> Passed => results.GroupBy(result => result.Check)
-        .Where(same => Subjects.ContainsKey(same.Key) && same.All(result => result.Severity == EtcdCheckSeverity.Passed))
-        .Select(same => Subjects[same.Key]);
+    public IEnumerable<string> Passed => Subjects.Where(subject => HasPassed(subject.Key)).Select(subject => subject.Value);
 
     public bool IsKubeletRunning => answer.State.Units[MemberItems.KubeletUnit].IsRunning;
 
@@ -98,7 +96,11 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
         return new(id, failed.Finding, effect, failed.Remedy) { StopsPod = stops };
     }
 
-    public PodFault? FindStoppedRuntime()
+    /// <summary>The faults that the host checks show in the same way for etcd and for an API server.</summary>
+    public IEnumerable<PodFault> FindHostFaults(bool isSuspect)
+        => new[] { FindStoppedRuntime(), FindDriverMismatch(isSuspect), FindSwap() }.OfType<PodFault>();
+
+    private PodFault? FindStoppedRuntime()
     {
         if (FindFailedCheck(EtcdHostCheckKind.ContainerRuntime) is not { } failed)
         {
@@ -111,7 +113,7 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
         return failed.Commands.Count > 0 || kubeletConfirms ? ToFault(RuntimeDown, failed, stops: IsDown) : null;
     }
 
-    public PodFault? FindDriverMismatch(bool isSuspect)
+    private PodFault? FindDriverMismatch(bool isSuspect)
     {
         if (FindFailedCheck(EtcdHostCheckKind.CgroupDriver) is not { } failed)
         {
@@ -122,7 +124,7 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
         return ToFault(CgroupDriverMismatch, failed, stops: isSuspect && isLogged);
     }
 
-    public PodFault? FindSwap()
+    private PodFault? FindSwap()
     {
         bool isLogged = symptoms.KubeletLogs("with swap on is not supported");
         if (!IsDown || !isLogged || FindFailedCheck(EtcdHostCheckKind.Swap) is not { } failed)
@@ -318,6 +320,12 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
         return new(
             KubeletDown, evidence, Effect.MayStartPod, $"{copy} Or create it with kubeadm's defaults, which include the DNS address.",
             Sudo(Effect.MayStartPod, $"kubeadm init phase kubelet-start --node-name {PosixShell.Word(NodeName)}"));
+    }
+
+    private bool HasPassed(EtcdHostCheckKind kind)
+    {
+        CheckResult[] own = [.. results.Where(result => result.Check == kind)];
+        return own.Length > 0 && own.All(result => result.Severity == EtcdCheckSeverity.Passed);
     }
 
     private bool NamesImage(string error) => Image is { } image && Regex.IsMatch(error, Regex.Escape(image) + @"(?![\w.-])");

@@ -1,4 +1,5 @@
 using System.Net;
+using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Host.Queries;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 
@@ -16,6 +17,8 @@ internal sealed class AddressCheck : IHostCheck
         answer => [.. answer.Values("address").Where(a => IPAddress.TryParse(a, out _)).Select(IPAddress.Parse)]);
 
     public static bool IsRoutable(IPAddress address) => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal;
+
+    public bool RunsInCauseSearch(HostKind kind, bool isSuspect) => isSuspect;
 
     public HostQuery Query(CheckSubject subject) => Addresses;
 

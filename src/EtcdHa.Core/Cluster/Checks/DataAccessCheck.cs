@@ -11,6 +11,8 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>Checks that etcd can write to its existing data: the file system is writable, and etcd's user owns the files.</summary>
 internal sealed class DataAccessCheck : IHostCheck
 {
+    public bool RunsInCauseSearch(HostKind kind, bool isSuspect) => isSuspect;
+
     public HostQuery Query(CheckSubject subject) => new($$"""
         data={{PosixShell.Quote(subject.Topology.DataDir)}}
         [ -d "$data/member" ] || { echo 'data-access|absent'; exit 0; }

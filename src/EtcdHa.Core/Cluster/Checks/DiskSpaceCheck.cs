@@ -1,6 +1,7 @@
 using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
+using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
@@ -14,6 +15,8 @@ internal sealed class DiskSpaceCheck : IHostCheck
     private const long MiB = 1024 * 1024;
     private const long InodeWarningThreshold = 1000;
     private const long InodeErrorThreshold = 50;
+
+    public bool RunsInCauseSearch(HostKind kind, bool isSuspect) => isSuspect;
 
     // Existing data is measured too, because a member that has data needs less additional space.
     public HostQuery Query(CheckSubject subject) => new($$"""

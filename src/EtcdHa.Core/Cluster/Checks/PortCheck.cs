@@ -12,19 +12,18 @@ using static EtcdHa.Core.Cluster.Checks.CheckResult;
 namespace EtcdHa.Core.Cluster.Checks;
 
 /// <summary>Checks that etcd's ports are free or used by this member's own etcd, and that no other etcd is running on the host.</summary>
-internal sealed class PortCheck : IHostCheck
+internal sealed class PortCheck : IApiServerCheck
 {
+    public bool RunsInCauseSearch(HostKind kind, bool isSuspect) => true;
+
     public HostQuery Query(CheckSubject subject) => new(Script(subject.Topology.DataDir, Desired(subject).Select(w => w.Key.Port)))
     {
         Needs = subject.Kind.HasStaticPod ? [HostEtcd.ManifestQuery] : [HostEtcd.ManifestQuery, EtcdProcess.Query(subject.Topology)],
     };
 
-    public static string Script(string dataDirectory, IEnumerable<int> ports) => ProcessScan.Functions
-        + $"data={PosixShell.Quote(dataDirectory)} ports={PosixShell.Quote(string.Join('|', ports.Distinct()))}\n"
-        + ShellScript.Load("ports.sh");
+    public HostQuery QueryForApiServer(int port) => new(Script(ProcessScan.KubernetesFolder, [port]));
 
-    /// <summary>Checks the port of an API server that is not running.</summary>
-    public static CheckResult CheckApiServer(int port, HostAnswer answer)
+    public IEnumerable<CheckResult> EvaluateForApiServer(int port, HostAnswer answer)
     {
         Listener[] listeners =
         [
@@ -33,7 +32,7 @@ internal sealed class PortCheck : IHostCheck
                select new Listener(IdOf(fields[0]), text, IsEtcd: false, IsOwn: fields[2] == StaticPodKind.ApiServer.Name, fields[1]),
         ];
         ListeningSocket? socket = ListeningSocket.Read(answer).FirstOrDefault(one => one.Port == port);
-        return CheckPort("the API server", "the API server", ("secure", port), socket, listeners);
+        return [CheckPort("the API server", "the API server", ("secure", port), socket, listeners)];
     }
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
@@ -61,6 +60,10 @@ internal sealed class PortCheck : IHostCheck
                         + "Both instances share the disk, and clients may connect to the wrong one."),
         ];
     }
+
+    private static string Script(string dataDirectory, IEnumerable<int> ports) => ProcessScan.Functions
+        + $"data={PosixShell.Quote(dataDirectory)} ports={PosixShell.Quote(string.Join('|', ports.Distinct()))}\n"
+        + ShellScript.Load("ports.sh");
 
     // One port can have several addresses, as the metrics port may.
     private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(CheckSubject subject)

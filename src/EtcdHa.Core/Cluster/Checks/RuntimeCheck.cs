@@ -9,13 +9,13 @@ using static EtcdHa.Core.Cluster.Checks.CheckResult;
 namespace EtcdHa.Core.Cluster.Checks;
 
 /// <summary>Checks the container runtime that the kubelet will use, and that both use the same cgroup driver.</summary>
-internal sealed class RuntimeCheck : IHostCheck
+internal sealed class RuntimeCheck : IApiServerCheck
 {
     // The word is part of the runtime's endpoint.
     private static readonly (string Word, string Unit)[] Services =
         [("containerd", "containerd.service"), ("crio", "crio.service"), ("docker", "docker.service")];
 
-    public static HostQuery Facts { get; } = new("")
+    private static readonly HostQuery Facts = new("")
     {
         Needs = [KubeletFacts.Query, KubeletInUse.Query],
         Items = [.. Services.Select(service => new UnitItem(service.Unit, [], ""))],
@@ -23,10 +23,17 @@ internal sealed class RuntimeCheck : IHostCheck
 
     public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
 
+    // A node's etcd can be healthy for minutes between two restarts, so its cgroup driver is always compared.
+    public bool RunsInCauseSearch(HostKind kind, bool isSuspect) => isSuspect || kind == HostKind.KubernetesNode;
+
     public HostQuery Query(CheckSubject subject) => Facts;
+
+    public HostQuery QueryForApiServer(int port) => Facts;
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
         => Evaluate(answer, subject.Kind == HostKind.Dedicated ? subject : null);
+
+    public IEnumerable<CheckResult> EvaluateForApiServer(int port, HostAnswer answer) => Evaluate(answer, dedicated: null);
 
     /// <param name="dedicated">Null for a Kubernetes node, about whose kubelet the topology says nothing.</param>
     public static IEnumerable<CheckResult> Evaluate(HostAnswer answer, CheckSubject? dedicated)

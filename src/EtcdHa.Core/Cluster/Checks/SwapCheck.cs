@@ -7,17 +7,23 @@ using static EtcdHa.Core.Cluster.Checks.CheckResult;
 namespace EtcdHa.Core.Cluster.Checks;
 
 /// <summary>Checks that swap is off, because by default the kubelet refuses to start while swap is on (failSwapOn).</summary>
-internal sealed class SwapCheck : IHostCheck
+internal sealed class SwapCheck : IApiServerCheck
 {
-    public static HostQuery Facts { get; }
+    private static readonly HostQuery Facts
         = new("sed -e 's/[[:space:]].*//' -e 's/^/swap|/' /proc/swaps") { Items = [new UnitItem(MemberItems.KubeletUnit, [], "")] };
 
     public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
 
+    public bool RunsInCauseSearch(HostKind kind, bool isSuspect) => isSuspect;
+
     public HostQuery Query(CheckSubject subject) => Facts;
+
+    public HostQuery QueryForApiServer(int port) => Facts;
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
         => Evaluate(answer, KubeletConfiguration.TurnsOff(subject.Kubelet.Setting, "failSwapOn"));
+
+    public IEnumerable<CheckResult> EvaluateForApiServer(int port, HostAnswer answer) => Evaluate(answer, allowsSwap: false);
 
     public static IEnumerable<CheckResult> Evaluate(HostAnswer answer, bool allowsSwap)
     {

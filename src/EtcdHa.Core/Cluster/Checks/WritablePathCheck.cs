@@ -17,6 +17,8 @@ internal sealed class WritablePathCheck : IHostCheck
 
     public bool AppliesTo(HostKind kind) => kind == HostKind.Dedicated;
 
+    public bool RunsInPreflight(CheckOptions options) => !options.IsReadOnly;
+
     public HostQuery Query(CheckSubject subject) => new(DiskSpace.NearestFunction + CheckFunctions.LastLine + $"""
         probe= as= manifests={EtcdTopology.DefaultManifestDirectory}
         {PosixShell.AtExit("[ -z \"$probe\" ] || $as rm -rf -- \"$probe\"")}

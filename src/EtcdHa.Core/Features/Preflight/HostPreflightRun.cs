@@ -15,13 +15,6 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
     // Short, because the prompt must return within 2 s of Ctrl+C.
     private static readonly TimeSpan CancelledStopTimeout = TimeSpan.FromSeconds(0.3);
 
-    private static readonly IHostCheck[] AllChecks =
-    [
-        new ShellCheck(), new SystemdCheck(), new AddressCheck(), new SwapCheck(), new NodeCheck(), new InotifyCheck(), new KubeletCheck(),
-        new KubeadmCheck(), new RuntimeCheck(), new PortCheck(), new DiskSpaceCheck(), new WritablePathCheck(), new SecurityModuleCheck(),
-        new DataDirectoryCheck(), new DataAccessCheck(), new CertificatesCheck(), new ManifestCheck(), new SourceAddressCheck(),
-    ];
-
     // Two queries can run at the same time.
     private readonly ConcurrentQueue<CheckResult> _results = [];
     private RemoteAnswer _probe = new(host.HostName, "");
@@ -33,8 +26,7 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
     /// <summary>Null unless the host was inspected and has the member's address.</summary>
     public HostFirewall? Firewall => Inspection is null ? null : HostFirewall.Of(subject.Member, Inspection);
 
-    private IEnumerable<IHostCheck> Checks
-        => AllChecks.Where(check => check.AppliesTo(subject.Kind) && !(IsReadOnly && check is WritablePathCheck));
+    private IEnumerable<IHostCheck> Checks => HostChecks.ForPreflight(subject);
 
     private bool IsReadOnly => subject.Options.IsReadOnly;
 
