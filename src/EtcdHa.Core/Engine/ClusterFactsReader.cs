@@ -101,7 +101,7 @@ internal sealed class ClusterFactsReader(
         }
 
         // Only the database shows which members the cluster has removed.
-        bool needsRemoved = facts.ListVerdict.InDoubt.Count > 0 || facts.Absent.Any(other => other.Content == HostContent.OwnData);
+        bool needsRemoved = facts.ListVerdict.InDoubt.Count > 0 || facts.Membership.Absent.Any(other => other.Content == HostContent.OwnData);
         if (needsRemoved && facts.View.Endpoint is { } endpoint && facts.HostOf(endpoint) is { } serving)
         {
             StoredMembers? stored =

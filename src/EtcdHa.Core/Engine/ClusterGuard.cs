@@ -64,7 +64,7 @@ internal sealed class ClusterGuard(
         && !Facts.Members.All(HasRecord);
 
     /// <summary>The members whose hosts have no etcd data of this cluster.</summary>
-    public IReadOnlyList<EtcdMember> MembersWithoutData => [.. Facts.WithoutData.Select(h => h.Member)];
+    public IReadOnlyList<EtcdMember> MembersWithoutData => [.. Facts.Roles.WithoutData.Select(h => h.Member)];
 
     /// <summary>Inspects the cluster and throws if one of the <see cref="SafetyRules"/> forbids the command. Changes nothing.</summary>
     /// <exception cref="EtcdClusterException"><c>BootstrapRefused</c>, <c>LocalStateStale</c>, <c>MinorVersionChange</c>,
@@ -220,7 +220,7 @@ internal sealed class ClusterGuard(
         }
 
         // A new cluster can reach its first quorum during the inspection. Its members would then appear to have lost their data.
-        bool mayHaveJustFormed = Facts.Topology.ClusterId is null && Facts.IsBootstrapped && Facts.WithoutData.Any();
+        bool mayHaveJustFormed = Facts.Topology.ClusterId is null && Facts.IsBootstrapped && Facts.Roles.WithoutData.Any();
         if (mayHaveJustFormed && SafetyRules.Refusal(Facts, request) is not null)
         {
             Facts = await _reader.ReadAsync(resolved, members, parts, cancellationToken);

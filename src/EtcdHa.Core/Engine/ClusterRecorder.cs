@@ -190,12 +190,12 @@ internal static class ClusterRecorder
     {
         bool isUnsettled = facts.ListVerdict.Is(MemberListDoubt.Disputed) || facts.Topology.MemberListGuessed
             || UnfinishedRule.IsRestoring(facts);
-        if (facts is not { Break: { } found, Identity.Uid: { } uid } || isUnsettled || found.Timeline.Is(facts.Staged.Record?.Timeline))
+        if (facts is not { Data.Break: { } found, Identity.Uid: { } uid } || isUnsettled || found.Timeline.Is(facts.Staged.Record?.Timeline))
         {
             return;
         }
 
-        if (facts.Topology.Members.Count > 1 && !facts.Hosts.All(IsShownWithout) && !facts.Topology.Members.Any(facts.KeepsLostData))
+        if (facts.Topology.Members.Count > 1 && !facts.Hosts.All(IsShownWithout) && !facts.Topology.Members.Any(facts.Data.KeepsLostData))
         {
             return;
         }
@@ -204,7 +204,7 @@ internal static class ClusterRecorder
         ClusterRecord record = new(found.Timeline, uid, found.Revision) { HasUidKey = hasKey };
         StageIfWritable(() => Stage(new(facts.Staged.Path), record));
 
-        bool IsShownWithout(HostFacts host) => (facts with { Hosts = [.. facts.Hosts.Where(h => h != host)] }).Break is not null;
+        bool IsShownWithout(HostFacts host) => (facts with { Hosts = [.. facts.Hosts.Where(h => h != host)] }).Data.Break is not null;
     }
 
     public static Task WriteAsync(

@@ -32,7 +32,7 @@ internal sealed class LostHostProbe(EtcdTopology topology, IEtcdClusterClient et
         }
 
         IEnumerable<LostHost> onHosts =
-            facts.Members.SelectMany(host => host.LostHosts).Where(lost => facts.IsRestoredSince(lost.ClusterId));
+            facts.Members.SelectMany(host => host.LostHosts).Where(lost => facts.Data.IsRestoredSince(lost.ClusterId));
         EtcdMember via = facts.Members.FirstOrDefault()?.Member ?? topology.Members[0];
         LostHost?[] returned = await Task.WhenAll(
             from lost in onHosts.Union(facts.Staged.LostHosts)

@@ -62,7 +62,7 @@ internal sealed class PeerChecks(ClusterFacts facts, EtcdClusterClient etcd, Tim
     /// <inheritdoc cref="ClusterFacts.PeerUrls"/>
     public Task<PeerUrlCheck[]> PeerUrlsAsync(CancellationToken cancellationToken) => Task.WhenAll(
         from host in facts.OwnHosts
-        let entry = facts.EntryAt(host.Member)
+        let entry = facts.Membership.EntryAt(host.Member)
         where entry is not null && !entry.PeerUrls.Contains(host.Member.PeerUrl(facts.Topology))
         select CheckUrlsAsync(host, entry, cancellationToken));
 

@@ -2,13 +2,14 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using EtcdHa.Core.Cluster.Causes;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Cluster.Facts;
@@ -18,11 +19,11 @@ namespace EtcdHa.Core.Cluster.Facts;
 /// each operation's refusal, and of the diagnosis. A part that was not requested, or could not be read, is null or empty.
 /// </summary>
 /// <param name="Hosts">The hosts that could be inspected. <see cref="HostErrors"/> has the reason for each of the others.</param>
-internal sealed partial record ClusterFacts(
+internal sealed record ClusterFacts(
     EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<HostFacts> Hosts, DateTimeOffset Now)
 {
-    // Every rule asks for the role of every host many times. A field would not work, because a copy made with "with" would keep its value.
-    private static readonly ConditionalWeakTable<ClusterFacts, Conclusions> Cache = [];
+    // A field would not work, because a copy made with "with" would keep its value.
+    private static readonly ConditionalWeakTable<ClusterFacts, Verdicts> Cache = [];
 
     public FactParts Parts { get; init; } = FactParts.Hosts;
 
@@ -37,10 +38,6 @@ internal sealed partial record ClusterFacts(
 
     /// <summary>The UID key and the revision of the healthy voters, read after all other facts; empty if they were not read.</summary>
     public IReadOnlyDictionary<EtcdMember, UidKey> UidKeys { get; init; } = ImmutableDictionary<EtcdMember, UidKey>.Empty;
-
-    /// <summary>The member list with which the topology can be compared; null if it is unknown, outdated or disputed.</summary>
-    public IReadOnlyList<EtcdClusterMember>? CurrentMemberList
-        => ListVerdict.Is(MemberListDoubt.Outdated | MemberListDoubt.Disputed) ? null : MemberList;
 
     /// <summary>Whether the cluster has had a quorum in the past, according to the etcd database of at least one member.</summary>
     public bool HasCommittedData { get; init; }
@@ -57,61 +54,36 @@ internal sealed partial record ClusterFacts(
     /// The topology's cluster ID, or else the most common ID on the hosts that were installed from this topology. Null if the cluster has
     /// not been started yet.
     /// </summary>
-    public string? ClusterId => Topology.ClusterId ?? Claim(Hosts.Where(IsInstalledFromTopology), host => host.ClusterId)?.Value;
-
-    /// <summary>What the topology, the staging folder and the hosts' records know about the cluster.</summary>
-    public ClusterIdentity Identity => Cached.Identity;
-
-    /// <summary>The revisions that the staging folder, the hosts' records and the scheduled backups show.</summary>
-    public ClusterHistory RecordedHistory => Cached.RecordedHistory
-        ??= ClusterHistory.Of(Identity, Staged.Record, Hosts.Select(host => (host.Member, host.Records, host.Backups)));
-
-    /// <summary>The recorded revisions, and those of the backups on the workstation and of the unhealthy members' databases.</summary>
-    public ClusterHistory History => Cached.History ??= Timelines
-        .With(Snapshots.Where(s => OwnerOf(s) == Ownership.Ours).Select(RevisionOf))
-        .With(Members.Select(RevisionOf).OfType<KnownRevision>());
-
-    /// <summary>
-    /// Whether most hosts have a record of the cluster. A restore that stopped the cluster would have left its own there.
-    /// </summary>
-    public bool HasMostRecords => Hosts.Count(host => host.Records.Any(record => record.Uid == Identity.Uid)) >= Majority;
+    public string? ClusterId => Topology.ClusterId ?? Claims.Of(Hosts.Where(Roles.IsInstalledFromTopology), host => host.ClusterId)?.Value;
 
     /// <summary>Whether the cluster has ever had a quorum.</summary>
     public bool IsBootstrapped
         => Topology.ClusterId is not null || HasCommittedData || (RunningClusterId is not null && RunningClusterId == ClusterId);
 
-    /// <summary>Whether the initial-cluster-token is known. A generated token is recorded only in the staging folder.</summary>
-    public bool IsTokenKnown => EtcdIds.AreKnown(Topology) && (Staged.Topology is not null || !Topology.InitialClusterTokenGenerated);
-
-    public IEnumerable<HostFacts> Members => Hosts.Where(h => RoleOf(h) == HostRole.Member);
-
-    /// <summary>
-    /// The hosts that each have a cluster of their own, as after a restore by hand without <c>--initial-cluster</c>. Without any flags, all
-    /// hosts get the same member ID and cluster ID. With only the host's own name and URL, each host gets another cluster ID.
-    /// </summary>
-    public IReadOnlyList<HostFacts> HostsWithOwnCluster
-    {
-        get
-        {
-            HostFacts[] others = [.. Hosts.Where(h => h.IsInstalled && RoleOf(h) == HostRole.Leftover)];
-            bool haveSameIds = others.DistinctBy(h => h.Etcd.DataIds).Count() == 1;
-            bool haveOwnClusterIds = others.DistinctBy(h => h.ClusterId).Count() == Topology.Members.Count;
-            return others.Length > 1 && (haveSameIds || haveOwnClusterIds) ? others : [];
-        }
-    }
-
-    /// <summary>The hosts that have no etcd data, or whose data belongs to no current member of the cluster.</summary>
-    public IEnumerable<HostFacts> WithoutData => Hosts.Where(h => RoleOf(h) is HostRole.Empty or HostRole.Leftover || WasRemoved(h));
+    public IEnumerable<HostFacts> Members => Hosts.Where(h => Roles.Of(h) == HostRole.Member);
 
     /// <summary>The command line that updates the topology and the staging folder from the hosts.</summary>
     public CommandLine Refresh => CommandText.Refresh(Topology, Staged.Path);
 
-    // The part of History whose entries name their own timelines. The other entries are placed with its help.
-    private ClusterHistory Timelines => Cached.Timelines ??= RecordedHistory
-        .With([.. Backups ?? [], .. Snapshots.Select(snapshot => snapshot.Backup).OfType<EtcdBackup>()])
-        .At(ClusterId, followsRestores: !HasMostRecords && RunningClusterId is null);
+    public HostRoles Roles => Cached.Roles;
 
-    private Conclusions Cached => Cache.GetValue(this, facts => new(facts.FindIdentity()));
+    public HostClaims Claims => new(this);
+
+    public DataVerdicts Data => Cached.Data;
+
+    public MemberListFacts Membership => Cached.Membership;
+
+    public DataCopies Copies => Cached.Copies;
+
+    /// <summary>What the topology, the staging folder and the hosts' records know about the cluster.</summary>
+    public ClusterIdentity Identity => Roles.Identity;
+
+    /// <summary>The recorded revisions, and those of the backups on the workstation and of the unhealthy members' databases.</summary>
+    public ClusterHistory History => Data.History;
+
+    public MemberListVerdict ListVerdict => Membership.Verdict;
+
+    private Verdicts Cached => Cache.GetValue(this, facts => new(new(facts), new(facts), new(facts), new(facts)));
 
     public HostFacts? HostOf(EtcdMember member) => Hosts.FirstOrDefault(h => h.Member.Name == member.Name);
 
@@ -119,219 +91,281 @@ internal sealed partial record ClusterFacts(
     public string ImageOf(EtcdMember member)
         => EtcdManifest.ImageOf(Topology, HostOf(member)?.Etcd.Manifest ?? HostOf(member)?.Etcd.Stopped);
 
-    /// <inheritdoc cref="MostHosts.Say" path="/summary"/>
-    public HostClaim<HostFacts, T>? Claim<T>(IEnumerable<HostFacts> hosts, Func<HostFacts, T> valueOf)
-        => MostHosts.Say(hosts, valueOf, Topology.Members.Count);
+    public static readonly TimeSpan LongestTimeout = TimeSpan.FromMinutes(5);
 
-    /// <summary>Returns the most common readable record of an unfinished operation; null if no host has one.</summary>
-    public T? MostRecorded<T>(IEnumerable<HostFacts> hosts)
-        where T : OperationRecord
-        => MostHosts.Say(hosts.SelectMany(h => h.Operations).OfType<T>(), record => record.ToJson(), Topology.Members.Count)?.Hosts[0];
+    /// <summary>What etcd reported. See <see cref="With"/>.</summary>
+    public ClusterView View { get => field ?? ClusterView.NotQueried(Topology, "etcd was not queried"); private init; }
 
-    /// <summary>Says which hosts have a record, unless most of them have it; then returns null.</summary>
-    public string? DoubtAbout(OperationRecord record)
+    /// <summary>The ID of the cluster that has a quorum at the members' addresses; null if no cluster has.</summary>
+    /// <remarks>
+    /// <see cref="ClusterId"/> is the ID that is expected. <see cref="RunningClusterId"/> is the responding ID, unless only foreign hosts
+    /// respond. The ID in <see cref="Quorum"/> is the responding ID, unless <see cref="IsOtherCluster"/> is true.
+    /// </remarks>
+    public string? RespondingClusterId { get; private init; }
+
+    /// <summary>Whether the cluster that responds at the members' addresses has a different ID than the topology.</summary>
+    public bool IsOtherCluster { get; private init; }
+
+    /// <summary>Why etcd could not be queried at all, for example for lack of a client certificate; normally null.</summary>
+    public EtcdHaException? EtcdFailure { get; init; }
+
+    /// <summary>Whether etcd was not queried, because the reachable hosts have only keys under another CA.</summary>
+    public bool LacksTrustedKey => EtcdFailure?.Id == EtcdError.ClientCertificateUntrusted;
+
+    /// <summary>Why nothing could be observed, for example because the staging folder is unreadable; normally null.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>The members that answer through an SSH tunnel, but not directly.</summary>
+    public IReadOnlyList<EtcdMember> Tunneled { get; init; } = [];
+
+    /// <summary>
+    /// What the reachable hosts observe of the members whose host and port the workstation cannot reach, by member name. Read only without
+    /// a quorum.
+    /// </summary>
+    public IReadOnlyDictionary<string, UnreachableState> UnreachableStates { get; init; } = new Dictionary<string, UnreachableState>();
+
+    /// <summary>The time that the status was given; null for the facts of a change.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>The members whose hosts did not answer in time, whether dead or slow.</summary>
+    public IReadOnlyList<EtcdMember> TimedOutHosts { get; init; } = [];
+
+    /// <summary>The members whose hosts accept connections, but are too slow for the inspection or for the health check.</summary>
+    public IReadOnlyList<EtcdMember> SlowHosts { get; init; } = [];
+
+    /// <summary>Whether every host is behind a ProxyCommand that failed or stayed silent.</summary>
+    public bool HaveAllProxiesFailed { get; init; }
+
+    /// <summary>Whether the time ran out before all facts were read.</summary>
+    public bool IsCutOff { get; init; }
+
+    /// <summary>Whether facts are missing only for lack of time. A host that is too slow even for five minutes counts as lost.</summary>
+    public bool ShouldWaitLonger
     {
-        IEnumerable<HostFacts> withRecord = Hosts.Where(host => host.Recorded(record.Kind)?.ToJson() == record.ToJson());
-        HostClaim<HostFacts, bool>? claim = Claim(withRecord, _ => true);
-        if (claim is null || claim.IsMajority)
+        get
+        {
+            // A member that follows a leader outside the topology is not healthy after a longer wait either.
+            bool isEtcdSlow = View.IsTooSlow && !Membership.HearsOtherLeader;
+            bool lacksFacts = IsCutOff || SlowHosts.Count > 0 || isEtcdSlow;
+            return lacksFacts && Timeout < LongestTimeout;
+        }
+    }
+
+    /// <summary>Null unless the topology and the staging folder disagree.</summary>
+    public EtcdHaException? StagingError { get; init; }
+
+    /// <summary>The comparison of the members' data hashes; empty if the data was not compared.</summary>
+    public IReadOnlyList<EtcdDataComparison> Comparison { get; init; } = [];
+
+    /// <summary>The connection of each pair of healthy followers whose hosts were inspected.</summary>
+    public IReadOnlyList<PeerLink> Links { get; init; } = [];
+
+    /// <summary>The inspected members whose peer URLs in the member list are not those of the topology.</summary>
+    public IReadOnlyList<PeerUrlCheck> PeerUrls { get; init; } = [];
+
+    /// <summary>The IDs of the members outside the topology that have never started, but answer on their peer ports.</summary>
+    public IReadOnlyList<string> ListeningUnlisted { get; init; } = [];
+
+    /// <summary>The metrics of the members whose logs suggest that they are slow.</summary>
+    public IReadOnlyList<EtcdMeasurement> Measurements { get; init; } = [];
+
+    public FoundCauses Causes { get; init; } = FoundCauses.None;
+
+    /// <summary>The members whose running etcd reports the flag --force-new-cluster.</summary>
+    public IReadOnlyList<EtcdMember> ForcingNewCluster { get; init; } = [];
+
+    /// <summary>The earliest expiry of the trusted CA and the certificates on the peer ports; null if no member has answered.</summary>
+    public DateTimeOffset? CertificateNotAfter { get; init; }
+
+    public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
+
+    /// <summary>The addresses of API servers that only etcd's data names. They are unverified, and lead to no login.</summary>
+    public IReadOnlyList<string> UnlistedApiServers
+    {
+        get
+        {
+            if (Kubernetes is null || Topology.HasNoControlPlane())
+            {
+                return [];
+            }
+
+            IEnumerable<string> listed = ControlPlane.SelectMany(host => host.Addresses);
+            return [.. Kubernetes.Addresses.Except(listed).Take(MostHosts.MaxAddresses)];
+        }
+    }
+
+    /// <summary>Null if it was not read, as without a quorum.</summary>
+    public KubernetesUse? Kubernetes { get; init; }
+
+    /// <summary>Why reading <see cref="Kubernetes"/> has failed; null if it has not.</summary>
+    public string? KubernetesError { get; init; }
+
+    /// <summary>The state of the scheduled backups; null if there is no schedule or the hosts were not queried.</summary>
+    public EtcdBackupSchedule? Schedule { get; init; }
+
+    /// <summary>The backups in the folders that the operator named, of any cluster; null if no folder was named.</summary>
+    public IReadOnlyList<EtcdBackup>? Backups { get; init; }
+
+    /// <summary>The changes that would make the hosts match the topology; null if no plan was made.</summary>
+    public EtcdPlan? Drift { get; init; }
+
+    /// <summary>Why <see cref="Drift"/> is null although it was requested.</summary>
+    public string? DriftError { get; init; }
+
+    /// <summary>Whether <see cref="DriftError"/> says why no plan was attempted, rather than why the attempt failed.</summary>
+    public bool IsDriftSkipped { get; init; }
+
+    /// <summary>The first backup folder that the operator named.</summary>
+    public string? BackupFolder { get; init; }
+
+    /// <summary>The undamaged snapshots on the workstation, of any cluster.</summary>
+    public IReadOnlyList<SavedSnapshot> Snapshots { get; init; } = [];
+
+    /// <summary>Why a healthy voter is missing from <see cref="UidKeys"/>; null if none is.</summary>
+    public string? UidKeyError { get; init; }
+
+    /// <summary>The size of each answering member's data, by member name. Read only if the operator may have to choose data.</summary>
+    public IReadOnlyDictionary<string, ServedData> Served { get; init; } = ImmutableDictionary<string, ServedData>.Empty;
+
+    public bool AreHostsSkipped => !Parts.HasFlag(FactParts.Hosts);
+
+    /// <summary>Returns the configuration from which kubeadm upgrade generates a stacked member's manifest; null if unknown.</summary>
+    public KubeadmFile? SharedKubeadmFile()
+    {
+        if (Topology.ManagedBy != EtcdManager.Kubeadm)
         {
             return null;
         }
 
-        return $"recorded only on {string.Join(", ", claim.Hosts.Select(host => host.Member))}";
+        string? text = ControlPlane.Where(host => host.Member is not null).Select(host => host.Answers?.Configuration)
+            .FirstOrDefault(configuration => configuration is not null);
+        return KubeadmFile.TryRead(text, "the kubeadm-config ConfigMap");
     }
 
-    /// <summary>Returns the member list entry that has a member's peer URL, or only a wrong one; null if there is none.</summary>
-    public EtcdClusterMember? EntryAt(EtcdMember member)
+    public EtcdQuorum Quorum => View.Quorum;
+
+    /// <summary>Whether the topology's cluster has a quorum and has returned its member list.</summary>
+    public bool HasQuorum => Quorum.Healthy > 0 && Quorum.IsMemberListKnown;
+
+    /// <summary>The results of the health checks, without those that a member of another cluster answered.</summary>
+    public IEnumerable<EtcdEndpointHealth> Health => Quorum.Members.Select(m => m.Health).OfType<EtcdEndpointHealth>()
+        .Where(h => h.ClusterId == Quorum.ClusterId || h.ClusterId is null || Quorum.ClusterId is null);
+
+    /// <summary>Whether every running member waits for its first quorum. False if no member is running.</summary>
+    public bool AreAllAwaitingFirstQuorum
     {
-        if (MemberList is null)
+        get
         {
-            return null;
-        }
-
-        return MemberList.FirstOrDefault(entry => entry.PeerUrls.Contains(member.PeerUrl(Topology)))
-            ?? MemberList.FirstOrDefault(entry => entry.Name == member.Name && HasOnlyWrongUrl(member, entry));
-    }
-
-    public Ownership OwnerOf(HostFacts host)
-    {
-        // A host that was unreachable lacks the records that were written meanwhile, but the other hosts have them.
-        bool isRecorded = host.ClusterId is not null && Hosts.Any(RecordsHostAsOurs);
-        return isRecorded ? Ownership.Ours : Identity.Owns(host.Identity);
-
-        bool RecordsHostAsOurs(HostFacts other)
-        {
-            bool hasRecord = other.Records.Any(record => record.ClusterId == host.ClusterId && record.Uid == Identity.Uid);
-
-            // If the host has a UID of its own, only a host whose data has the same cluster ID can overrule that.
-            return hasRecord && (host.Identity.Uid is null || other.ClusterId == host.ClusterId);
+            HostFacts[] running = [.. OwnHosts.Where(host => host.Etcd.IsRunning)];
+            return running.Length > 0 && running.All(host => host.IsAwaitingFirstQuorum);
         }
     }
 
-    public Ownership OwnerOf(SavedSnapshot snapshot) => Identity.Owns(snapshot.Identity);
+    /// <summary>The hosts that were inspected and do not belong to another cluster.</summary>
+    public IEnumerable<HostFacts> OwnHosts => Hosts.Where(h => Roles.Of(h) != HostRole.Foreign);
 
-    /// <summary>Returns a snapshot's revision. A snapshot from another tool has a timeline if its member IDs show exactly one.</summary>
-    public KnownRevision RevisionOf(SavedSnapshot snapshot)
+    public IEnumerable<EtcdMember> Voters => Topology.Members.Where(member => View.Find(member) is not { IsLearner: true });
+
+    /// <summary>Whether the CA key is in the staging folder, or can be downloaded from a host.</summary>
+    public bool IsCaKeyAvailable => Staged.HasCaKey || OwnHosts.Any(host => host.AppliedSettings.HasCaKey);
+
+    /// <summary>The members whose hosts could not be inspected.</summary>
+    public IEnumerable<EtcdMember> Unreachable => Topology.Members.Where(m => !AreHostsSkipped && HostOf(m) is null);
+
+    /// <summary>
+    /// Whether another tool manages the cluster, and etcd neither runs nor has a manifest on any of its hosts. That is how a migration
+    /// leaves the old hosts, so the cluster may be healthy on hosts that the topology does not list.
+    /// </summary>
+    public bool HasLeftOldMembers => Topology.ManagedBy != EtcdManager.EtcdHa && OwnHosts.Any() && IsEtcdAbsent;
+
+    /// <summary>Whether all voters of the topology run, but are no majority of those in the stored member list.</summary>
+    public bool AwaitsUnlistedVoters => Membership.LacksStoredMajority && Voters.All(Runs);
+
+    /// <summary>The number of voters, from the stored member list if the topology lacks its majority. Only for display.</summary>
+    public int VoterCount => Membership.LacksStoredMajority ? Math.Max(Quorum.Voters, Membership.StoredVoters.Length) : Quorum.Voters;
+
+    private bool IsEtcdAbsent => !OwnHosts.Any(h => h.Etcd.MayRun) && Health.All(h => h.MemberId is null);
+
+    /// <summary>Returns these facts with etcd's answers. The answers of another cluster count as no answer.</summary>
+    public ClusterFacts With(ClusterView view)
     {
-        if (snapshot.Revision.Timeline is not null)
+        EtcdQuorum quorum = view.Quorum;
+        EtcdQuorumMember[] serving = [.. quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving)];
+        string? responding = serving.Length > 0 ? quorum.ClusterId : null;
+        bool isOther;
+        if (ClusterId is { } own)
         {
-            return snapshot.Revision;
+            isOther = responding is not null && responding != own;
+        }
+        else
+        {
+            // Without a recorded ID, only the health checks can show another cluster.
+            isOther = serving.Length > 0 && serving.All(m => m.Health?.HasUnexpectedIds == true);
         }
 
-        bool hasOwnMember = snapshot.Content.Members.Any(member => Identity.UniqueValues.Contains(member.Id));
-        string id = hasOwnMember && ClusterId is not null ? ClusterId : snapshot.Identity.ClusterIds[0];
-        return snapshot.Revision with { Timeline = Timelines.Tree.OnlyOneWith(id) };
-    }
-
-    /// <summary>Checks whether a host has data of this cluster, whether current or from before a restore.</summary>
-    public bool HasOwnData(HostFacts host)
-        => RoleOf(host) == HostRole.Member || (host.ClusterId is not null && OwnerOf(host) == Ownership.Ours);
-
-    public HostRole RoleOf(HostFacts host) => Cached.Roles.GetOrAdd(host, static (host, facts) => facts.FindRole(host), this);
-
-    /// <summary>Checks whether the host trusts a CA from the staging folder; null if the host or the folder has no CA.</summary>
-    public bool? TrustsStagedCa(HostFacts host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
-
-    private bool WasRemoved(HostFacts host)
-        => RoleOf(host) == HostRole.Member && MemberList is not null && MemberList.All(entry => entry.Id != host.MemberId);
-
-    // An entry with another peer URL can also mean that the member has moved, or is being moved, and that the topology is out of date.
-    private bool HasOnlyWrongUrl(EtcdMember member, EtcdClusterMember entry)
-    {
-        if (!entry.HasRoutableUrl)
+        bool isOnForeignHosts = serving.All(m => m.Member is not null && IsForeign(m.Member));
+        view = view with
         {
-            return true;
-        }
-
-        HostFacts? host = HostOf(member);
-        if (host?.Etcd.Settings is not { } settings || host.MemberId != entry.Id)
+            Hosts = Hosts.ToDictionary(h => h.Member.Name, h => h.Etcd),
+            Quorum = isOther ? ClusterView.NotQueried(Topology, $"another cluster responds (cluster ID {responding})").Quorum : quorum,
+        };
+        return this with
         {
-            return false;
-        }
-
-        // MemberList has the endpoints that were checked instead of the published client URLs.
-        EtcdClusterMember published = View.Sides.SelectMany(side => side.List ?? []).FirstOrDefault(one => one.Id == entry.Id) ?? entry;
-        bool isMoving = Hosts.SelectMany(other => other.Operations).OfType<MemberChangeRecord>().Any(c => c.Member == member.Name);
-        bool hasUrlOfTopology = $"{new PeerSettings(settings).Url}" == member.PeerUrl(Topology);
-        return hasUrlOfTopology && !published.HasStartedElsewhere(settings) && !isMoving;
-    }
-
-    private HostRole FindRole(HostFacts host) => host.ClusterId is null ? FindRoleWithoutData(host) : FindRoleWithData(host);
-
-    private HostRole FindRoleWithData(HostFacts host)
-    {
-        // With etcd's default token, a later cluster on the same addresses has the same ID, and only its CA differs.
-        Ownership owner = OwnerOf(host);
-        bool hasOtherCa = owner == Ownership.Unknown && Topology.ClusterUid is not null && TrustsStagedCa(host) == false;
-        bool isOtherCluster = owner == Ownership.Foreign || hasOtherCa;
-        if (host.ClusterId == ClusterId && !isOtherCluster)
-        {
-            return HostRole.Member;
-        }
-
-        if (owner == Ownership.Ours)
-        {
-            return HostRole.Leftover;
-        }
-
-        bool hasPeerCertificate = host.Certificates.ContainsKey(KubeadmCertificates.PeerName);
-        bool isInUse = host.IsInstalled || (hasPeerCertificate && ClusterId is not null);
-        return isInUse ? HostRole.Foreign : HostRole.Leftover;
-    }
-
-    private HostRole FindRoleWithoutData(HostFacts host)
-    {
-        if (host.Etcd.Settings is not { } settings)
-        {
-            return HostRole.Empty;
-        }
-
-        bool hasOtherToken = IsTokenKnown && !HasToken(host);
-        if (hasOtherToken && OwnerOf(host) != Ownership.Ours && !CouldJoin(host))
-        {
-            return HostRole.Foreign;
-        }
-
-        bool usesOtherDirectory = NextStartRule.DataElsewhere(host.HostName, Topology, host.Member, host.Etcd) is not null
-            || settings["wal-dir"] != host.Member.ExtraValue(Topology, "wal-dir");
-        return usesOtherDirectory ? HostRole.Unknown : HostRole.Empty;
-    }
-
-    // A host without data can disturb this cluster if it has the cluster's CA, unless its records show that it belongs to another one.
-    private bool CouldJoin(HostFacts host)
-        => TrustsStagedCa(host) == true && (Identity.Uid is null || host.Records.All(record => record.Uid == Identity.Uid));
-
-    private ClusterIdentity FindIdentity()
-    {
-        string? id = ClusterId;
-        ClusterRecord[] records = [.. Hosts.SelectMany(host => host.Records)];
-        IEnumerable<ClusterRecord> recordsOfId = records.Where(record => record.ClusterId == id);
-        string? uid = Topology.ClusterUid ?? MostHosts.Say(recordsOfId, record => record.Uid, Topology.Members.Count)?.Value;
-
-        // The cluster had these IDs before its restores.
-        string[] earlier = [.. records.Where(record => record.Uid == uid && record.ClusterId != id).Select(record => record.ClusterId)];
-
-        IEnumerable<HostFacts> members = Hosts.Where(h => h.ClusterId == id && (h.Identity.Uid is null || h.Identity.Uid == uid));
-        IEnumerable<string> memberIds = members.Select(host => host.MemberId).OfType<string>();
-
-        var peerCertificates = Staged.Leaves.Where(leaf => leaf.Key.Name == KubeadmCertificates.PeerName).Select(leaf => leaf.Value);
-        var known = ClusterIdentity.Of(Topology with { ClusterId = id }, Staged.Ca, peerCertificates);
-        return known with
-        {
-            Uid = uid,
-            ClusterIds = [.. known.ClusterIds, .. earlier],
-            UniqueValues = [.. known.UniqueValues, .. earlier, .. memberIds],
+            View = view,
+            RespondingClusterId = responding,
+            IsOtherCluster = isOther,
+            RunningClusterId = isOnForeignHosts ? null : responding,
+            MemberList = view.MemberList,
         };
     }
 
-    private bool IsInstalledFromTopology(HostFacts host)
+    /// <summary>
+    /// Returns a member with a DNS name at the address to which an unfinished repair moves it; otherwise null. The member list has only
+    /// the name, so the address comes from the record of most hosts. It must lead to no login.
+    /// </summary>
+    public EtcdMember? ReplacementOf(EtcdMember member)
     {
-        if (host.ClusterId is not { } id)
+        if (member.DnsName is null || !HasQuorum || IsListedAsVoter(member))
         {
-            return false;
+            return null;
         }
 
-        if (!IsTokenKnown)
-        {
-            return host.Etcd.Settings?["name"] == host.Member.Name;
-        }
-
-        return HasToken(host)
-            || BootstrapIds.IsBootstrappedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture));
+        IEnumerable<MemberChangeRecord> repairs = Members.SelectMany(host => host.Operations).OfType<MemberChangeRecord>()
+            .Where(record => record.Action == MemberAction.Repair && record.Member == member.Name);
+        string? address = repairs.FirstOrDefault(record => Claims.DoubtAbout(record) is null)?.Address;
+        return address is null || address == member.Address ? null : member.At(address);
     }
 
-    // After a membership change, the cluster ID can no longer be computed from the topology, but the token still identifies the cluster.
-    private bool HasToken(HostFacts host)
-    {
-        if (host.Etcd.Settings is not EtcdCommandLine settings
-            || settings[MemberArguments.InitialClusterToken] != Topology.InitialClusterToken)
-        {
-            return false;
-        }
+    /// <summary>Checks whether a member's etcd has answered the workstation as this cluster, with or without a quorum.</summary>
+    public bool Answers(EtcdMember member)
+        => ClusterId is not null && View.Answers.Any(row => row.Member?.Name == member.Name && row.ClusterId == ClusterId);
 
-        if (EtcdIds.AreUnique(Topology))
-        {
-            return true;
-        }
+    public bool Runs(EtcdMember member) => HostOf(member)?.Etcd.IsRunning == true;
 
-        // Other clusters can have the same token, so the name and the CA must match too.
-        return settings["name"] == host.Member.Name && TrustsStagedCa(host) != false;
-    }
+    /// <summary>Checks whether the kubelet starts a member's etcd again whenever it exits.</summary>
+    public bool IsKeptRunning(EtcdMember member) => HostOf(member)?.Etcd is { Manifest: not null, IsKubeletRunning: true };
 
-    private sealed class Conclusions(ClusterIdentity identity)
-    {
-        public ClusterIdentity Identity => identity;
+    /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
+    public bool IsHealthy(EtcdMember member) => View.IsHealthy(member);
 
-        public ClusterHistory? RecordedHistory { get; set; }
+    /// <summary>Checks whether a member gets the cluster's writes. A learner passes its health check even without a quorum.</summary>
+    public bool IsUpToDate(EtcdMember member) => IsHealthy(member) && (HasQuorum || IsListedAsVoter(member));
 
-        public ClusterHistory? Timelines { get; set; }
+    /// <summary>Checks whether a member's etcd runs, but can be reached neither directly nor through SSH.</summary>
+    public bool IsRouteBlocked(EtcdMember member)
+        => HostOf(member) is { Etcd.IsRunning: true } && View.Find(member) is { Health.IsRouteBlocked: true };
 
-        public ClusterHistory? History { get; set; }
+    /// <summary>Checks whether etcd panics on the member's data.</summary>
+    public bool IsDamaged(EtcdMember member) => HostOf(member)?.IsDamaged == true;
 
-        public MemberListVerdict? ListVerdict { get; set; }
+    public bool IsForeign(EtcdMember member) => HostOf(member) is { } host && Roles.Of(host) == HostRole.Foreign;
 
-        public IReadOnlyList<DataCopy>? Copies { get; set; }
+    private bool IsListedAsVoter(EtcdMember member) => View.Find(member) is { IsLearner: false };
 
-        public ConcurrentDictionary<HostFacts, HostRole> Roles { get; } = new(ReferenceEqualityComparer.Instance);
-    }
+    public IReadOnlyList<UnusableFile> UnusableFiles { get; init; } = [];
+
+    /// <summary>The lost hosts that are no members, and that serve the cluster ID that they had.</summary>
+    public IReadOnlyList<LostHost> ReturnedHosts { get; init; } = [];
+
+    private sealed record Verdicts(HostRoles Roles, DataVerdicts Data, MemberListFacts Membership, DataCopies Copies);
 }

@@ -65,7 +65,7 @@ internal static class BackupProtectionRule
         string members = string.Join(", ", facts.OwnHosts
             .Where(h => IsProtected(h.AppliedSettings.Schedule) && !(request is RemoveMemberRequest && request.IsTarget(h.Member)))
             .Select(h => h.Member));
-        bool refreshHelps = facts.Claim(facts.OwnHosts.Where(h => h.Ca is not null), h => h.AppliedSettings.Schedule)
+        bool refreshHelps = facts.Claims.Of(facts.OwnHosts.Where(h => h.Ca is not null), h => h.AppliedSettings.Schedule)
             is not { } claim || (claim.IsUndisputed && IsProtected(claim.Value));
         EtcdError error = refreshHelps ? EtcdError.BackupProtectionDropped : EtcdError.BackupProtectionDisputed;
         CommandLine remove = CommandText.WithStaging(facts.Topology, facts.Staged.Path, "Register-EtcdBackupSchedule", $"{parameter} ''");

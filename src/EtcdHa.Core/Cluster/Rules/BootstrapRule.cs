@@ -22,7 +22,7 @@ internal static class BootstrapRule
             return request.Operation is Install ? GuessedListRefusal(facts) : null;
         }
 
-        HostFacts[] empty = [.. facts.WithoutData];
+        HostFacts[] empty = [.. facts.Roles.WithoutData];
         HostFacts[] startable = request.Operation switch
         {
             // These operations write no manifest. They can start etcd only where it is installed, by fixing what kept it from starting.
@@ -63,8 +63,8 @@ internal static class BootstrapRule
     public static EtcdHaException? MemberRefusal(ClusterFacts facts, ChangeRequest request)
     {
         // A member without client URLs in the member list has never started, so it had no data to lose.
-        HostFacts? lost = facts.WithoutData.FirstOrDefault(
-            h => request.IsTarget(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
+        HostFacts? lost = facts.Roles.WithoutData.FirstOrDefault(
+            h => request.IsTarget(h.Member) && facts.Membership.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
         if (!facts.IsBootstrapped || request.Operation is not Install || lost is null)
         {
             return null;

@@ -33,7 +33,7 @@ internal static class FreshnessRule
         }
 
         List<string> newer = [];
-        bool looksLost = facts.WithoutData.Count() >= facts.Majority;
+        bool looksLost = facts.Roles.WithoutData.Count() >= facts.Majority;
         if (looksLost)
         {
             newer.AddRange(NewerMembers(facts, request));
@@ -75,9 +75,9 @@ internal static class FreshnessRule
             }
         }
 
-        foreach (EtcdClusterMember entry in facts.CurrentMemberList ?? [])
+        foreach (EtcdClusterMember entry in facts.Membership.Current ?? [])
         {
-            bool isInTopology = facts.Topology.Members.Any(member => facts.EntryAt(member) == entry || member.Name == entry.Name);
+            bool isInTopology = facts.Topology.Members.Any(member => facts.Membership.EntryAt(member) == entry || member.Name == entry.Name);
             if (!isInTopology)
             {
                 yield return $"the cluster has member {entry.Id} at {string.Join(", ", entry.PeerUrls)}, which is not in the topology";
@@ -123,7 +123,7 @@ internal static class FreshnessRule
 
     /// <summary>Returns the settings that most hosts have recorded for this cluster; null if they have not.</summary>
     public static SettingsRecord? RecordedSettings(ClusterFacts facts)
-        => facts.Claim(facts.Members, host => host.AppliedSettings.Record) is { IsMajority: true, Value: { } record }
+        => facts.Claims.Of(facts.Members, host => host.AppliedSettings.Record) is { IsMajority: true, Value: { } record }
             && record.Uid == facts.Identity.Uid ? record : null;
 
     /// <summary>Returns the names of the settings that another folder has applied, and that the topology would overwrite.</summary>
@@ -159,7 +159,7 @@ internal static class FreshnessRule
     private static string? NewerClusterId(ClusterFacts facts)
     {
         IGrouping<string?, HostFacts>? newer = facts.Hosts
-            .Where(h => h.IsInstalled && facts.RoleOf(h) == HostRole.Leftover)
+            .Where(h => h.IsInstalled && facts.Roles.Of(h) == HostRole.Leftover)
             .GroupBy(h => h.ClusterId).MaxBy(group => (group.Key == facts.RunningClusterId, group.Count()));
         if (newer is null)
         {
@@ -176,7 +176,7 @@ internal static class FreshnessRule
         }
 
         // In these states, the hosts have several IDs, and a refresh could take the wrong one.
-        if (UnfinishedRule.IsRestoring(facts) || facts.HostsWithOwnCluster.Count > 0 || facts.IsSplit)
+        if (UnfinishedRule.IsRestoring(facts) || facts.Roles.WithOwnCluster.Count > 0 || facts.Membership.IsSplit)
         {
             return null;
         }
@@ -191,7 +191,7 @@ internal static class FreshnessRule
     private static IEnumerable<string> Unlisted(ClusterFacts facts)
         => facts.UnlistedMembers.Select(member => $"cluster member {member} is not in the topology");
 
-    private static IEnumerable<string> OnOtherHosts(ClusterFacts facts) => facts.Topology.Members.Where(facts.AnswersFromOtherHost)
+    private static IEnumerable<string> OnOtherHosts(ClusterFacts facts) => facts.Topology.Members.Where(facts.Membership.AnswersFromOtherHost)
         .Select(member => $"{member} answers at {member.ClientUrl(facts.Topology)}, but does not run on the host {member.Address}");
 
     private static IEnumerable<string> CaDifferences(ClusterFacts facts, ClusterOperation operation)
@@ -201,7 +201,7 @@ internal static class FreshnessRule
             yield break;
         }
 
-        bool?[] trust = [.. facts.Members.Select(facts.TrustsStagedCa)];
+        bool?[] trust = [.. facts.Members.Select(facts.Roles.TrustsStagedCa)];
         if (trust.Contains(false) && !trust.Contains(true))
         {
             yield return "the hosts trust a different CA than the one in the staging folder";
@@ -216,8 +216,8 @@ internal static class FreshnessRule
             return [];
         }
 
-        HostFacts[] hosts = [.. facts.Members.Where(host => facts.TrustsStagedCa(host) == true)];
-        if (facts.Claim(hosts, host => SetOf(host.Ca!)) is not { IsUndisputed: true } claim || claim.Value == SetOf(staged))
+        HostFacts[] hosts = [.. facts.Members.Where(host => facts.Roles.TrustsStagedCa(host) == true)];
+        if (facts.Claims.Of(hosts, host => SetOf(host.Ca!)) is not { IsUndisputed: true } claim || claim.Value == SetOf(staged))
         {
             return [];
         }
@@ -240,7 +240,7 @@ internal static class FreshnessRule
             yield break;
         }
 
-        foreach (HostFacts host in facts.OwnHosts.Where(host => facts.TrustsStagedCa(host) == true))
+        foreach (HostFacts host in facts.OwnHosts.Where(host => facts.Roles.TrustsStagedCa(host) == true))
         {
             string[] names = [.. KubeadmCertificates.LeafNames.Where(name => IsNewer(host, name))];
             if (names.Length > 0)
@@ -299,7 +299,7 @@ internal static class FreshnessRule
         // An interrupted change has left the desired schedule on some hosts.
         EtcdBackupScheduleSettings[] timers =
             [.. facts.Members.Select(h => h.AppliedSettings.Schedule).OfType<EtcdBackupScheduleSettings>()];
-        bool isAgreed = facts.Claim(facts.Members, h => h.AppliedSettings.Schedule) is { IsUndisputed: true, Value: not null };
+        bool isAgreed = facts.Claims.Of(facts.Members, h => h.AppliedSettings.Schedule) is { IsUndisputed: true, Value: not null };
         if (isAgreed && !timers.Contains(applied) && !timers.Contains(desired))
         {
             yield return "the hosts have a different backup schedule than the topology";
@@ -326,7 +326,7 @@ internal static class FreshnessRule
 
     private static string? DescribeIfRenamed(ClusterFacts facts, EtcdMember member)
     {
-        if (facts.CurrentMemberList is null || facts.EntryAt(member) is not { } entry)
+        if (facts.Membership.Current is null || facts.Membership.EntryAt(member) is not { } entry)
         {
             return null;
         }
@@ -337,8 +337,8 @@ internal static class FreshnessRule
 
     private static string? DescribeIfMoved(ClusterFacts facts, EtcdMember member)
     {
-        EtcdClusterMember? withName = facts.CurrentMemberList?.FirstOrDefault(entry => entry.Name == member.Name);
-        if (withName is null || facts.EntryAt(member) is not null)
+        EtcdClusterMember? withName = facts.Membership.Current?.FirstOrDefault(entry => entry.Name == member.Name);
+        if (withName is null || facts.Membership.EntryAt(member) is not null)
         {
             return null;
         }
@@ -348,7 +348,7 @@ internal static class FreshnessRule
 
     private static string? DescribeIfRemoved(ClusterFacts facts, EtcdMember member)
     {
-        bool isRemoved = facts.CurrentMemberList is not null && facts.EntryAt(member) is null;
+        bool isRemoved = facts.Membership.Current is not null && facts.Membership.EntryAt(member) is null;
         return isRemoved ? $"{member} is no longer a member of the cluster" : null;
     }
 
@@ -373,7 +373,7 @@ internal static class FreshnessRule
         // One host is enough to stop a downgrade, but a refresh would not take its version.
         if (desired < running && !IsAgreed(facts, running))
         {
-            if (facts.Claim(hosts, h => h.Version) is { IsMajority: true, Value: { } usual } && desired < usual)
+            if (facts.Claims.Of(hosts, h => h.Version) is { IsMajority: true, Value: { } usual } && desired < usual)
             {
                 return StaleError(facts, OlderVersion(usual, desired));
             }
@@ -408,7 +408,7 @@ internal static class FreshnessRule
     }
 
     private static bool IsAgreed(ClusterFacts facts, Version version)
-        => facts.Claim(facts.Members.Where(h => h.Version is not null), h => h.Version) is { IsUndisputed: true } claim
+        => facts.Claims.Of(facts.Members.Where(h => h.Version is not null), h => h.Version) is { IsUndisputed: true } claim
             && claim.Value == version;
 
     private static string OlderVersion(Version running, Version desired)

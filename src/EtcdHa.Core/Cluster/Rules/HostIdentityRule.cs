@@ -12,7 +12,7 @@ internal static class HostIdentityRule
 
     public static EtcdHostException? ForeignHostRefusal(ClusterFacts facts, HostFacts host)
     {
-        if (facts.RoleOf(host) != HostRole.Foreign)
+        if (facts.Roles.Of(host) != HostRole.Foreign)
         {
             return null;
         }
@@ -22,7 +22,7 @@ internal static class HostIdentityRule
 
     private static EtcdHostException? TargetRefusal(ClusterFacts facts, ClusterOperation operation, HostFacts host)
     {
-        HostRole role = facts.RoleOf(host);
+        HostRole role = facts.Roles.Of(host);
         if (role == HostRole.Foreign)
         {
             // A removal or a repair is needed to take the member out of this cluster's member list. Neither may connect to that host.
@@ -45,7 +45,7 @@ internal static class HostIdentityRule
 
     private static bool IsOtherMember(ClusterFacts facts, HostFacts host)
     {
-        if (facts.MemberList is { } list && facts.EntryAt(host.Member) is { } expected)
+        if (facts.MemberList is { } list && facts.Membership.EntryAt(host.Member) is { } expected)
         {
             return expected.Id != host.MemberId && list.Any(entry => entry.Id == host.MemberId);
         }

@@ -13,7 +13,7 @@ internal sealed record KeepDataRequest(
 {
     public override FactParts Needs => FactParts.Quorum | FactParts.Comparison | FactParts.UidKeys;
 
-    public TimelineBreak? BreakIn(ClusterFacts facts) => (facts with { Backups = Backups, Snapshots = Snapshots }).Break;
+    public TimelineBreak? BreakIn(ClusterFacts facts) => (facts with { Backups = Backups, Snapshots = Snapshots }).Data.Break;
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
@@ -29,9 +29,9 @@ internal sealed record KeepDataRequest(
         }
 
         // With the UID key, the majority would win against the other side without a further question.
-        if (facts.DisputedSides.Count > 0)
+        if (facts.Data.DisputedSides.Count > 0)
         {
-            return new EtcdClusterException(EtcdError.DataInconsistent, topology, DataComparison.Describe(facts.DisputedSides))
+            return new EtcdClusterException(EtcdError.DataInconsistent, topology, DataComparison.Describe(facts.Data.DisputedSides))
             {
                 Subject = topology,
             };

@@ -52,7 +52,7 @@ internal abstract record MembershipRequest(ClusterOperation Operation, IReadOnly
         => new(EtcdError.MemberListMismatch, facts.Topology, difference, facts.Refresh) { Subject = facts.Quorum };
 
     protected EtcdClusterException? DataLossRefusal(ClusterFacts facts, EtcdMember leaving)
-        => !MayLoseData && facts.HasDisputedData(leaving) ? new(EtcdError.MemberDataDisputed, leaving.Name) { Subject = leaving } : null;
+        => !MayLoseData && facts.Data.HasDisputedData(leaving) ? new(EtcdError.MemberDataDisputed, leaving.Name) { Subject = leaving } : null;
 
     /// <summary>Returns why etcd would not add a member now, after removing any entry that it has (etcdserver: mayAddMember).</summary>
     protected static string? WhyNotAdd(ClusterFacts facts, EtcdMember member)
@@ -278,7 +278,7 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
     // The member then gets the majority's data, whichever member sends it.
     private bool IsOnlyDissenter(ClusterFacts facts)
     {
-        IReadOnlyList<IReadOnlyList<EtcdMember>> sides = facts.DisputedSides;
+        IReadOnlyList<IReadOnlyList<EtcdMember>> sides = facts.Data.DisputedSides;
         return sides.Count == 2 && sides.Any(side => side.SequenceEqual([Member])) && sides.Any(side => side.Count >= facts.Majority);
     }
 
@@ -294,7 +294,7 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
             return null;
         }
 
-        if (facts.HostOf(Member) is not { } host || facts.TrustsStagedCa(host) != false)
+        if (facts.HostOf(Member) is not { } host || facts.Roles.TrustsStagedCa(host) != false)
         {
             return null;
         }

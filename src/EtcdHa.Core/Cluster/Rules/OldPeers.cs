@@ -65,11 +65,11 @@ internal static class OldPeers
     public static IEnumerable<OldPeer> InConfigurations(ClusterFacts facts)
     {
         // These files may still name a member that was replaced. Only a member list from etcd's data can show that.
-        bool hasList = facts.CurrentMemberList is not null || facts.Members.Any(host => host.StoredMembers?.Current.Count > 1);
+        bool hasList = facts.Membership.Current is not null || facts.Members.Any(host => host.StoredMembers?.Current.Count > 1);
         return from host in facts.OwnHosts
                from known in host.KnownMembers
                from peer in Locate(facts.Topology, known, $"the configuration of {host.Member}")
-               let isOutdated = hasList || host.StoredMembers?.Current.Count > 0 || facts.RoleOf(host) == HostRole.Leftover
+               let isOutdated = hasList || host.StoredMembers?.Current.Count > 0 || facts.Roles.Of(host) == HostRole.Leftover
                select peer with { MayBeSilent = isOutdated };
     }
 
@@ -82,7 +82,7 @@ internal static class OldPeers
                select new OldPeer(MemberUrl.Parse(member.PeerUrl(topology))! with { Host = member.Address }, "the earlier topology")
                {
                    Member = member,
-                   MayBeSilent = topology != original && facts is { HasQuorum: true, CurrentMemberList.Count: > 1, Break: null },
+                   MayBeSilent = topology != original && facts is { HasQuorum: true, Membership.Current.Count: > 1, Data.Break: null },
                };
     }
 
@@ -94,7 +94,7 @@ internal static class OldPeers
         }
 
         // -SourceCluster does not show that the snapshot is of another cluster: a damaged node may have lost its identity.
-        Ownership owner = facts.OwnerOf(snapshot);
+        Ownership owner = facts.Roles.OwnerOf(snapshot);
         EtcdTopology original = request.Original ?? facts.Topology;
         bool sharesHost = snapshot.Content.Members.SelectMany(m => m.PeerUrls).Select(MemberUrl.Parse)
             .Any(url => url is not null && original.HasMemberAt(url.Host));
@@ -104,8 +104,8 @@ internal static class OldPeers
         }
 
         bool isOfThisCluster = owner == Ownership.Ours || sharesHost;
-        bool isOutdated = facts.IsRestoredSince(snapshot.Identity.ClusterIds[0])
-            || facts.History.RelationOf(facts.RevisionOf(snapshot)) == Relation.Elsewhere;
+        bool isOutdated = facts.Data.IsRestoredSince(snapshot.Identity.ClusterIds[0])
+            || facts.History.RelationOf(facts.Data.RevisionOf(snapshot)) == Relation.Elsewhere;
         IEnumerable<EtcdClusterMember> members = snapshot.Content.Members.Select(EtcdClusterMember.Of);
         return Of(facts, members, "the snapshot", mayBeSilent: !isOfThisCluster || isOutdated);
     }
@@ -113,7 +113,7 @@ internal static class OldPeers
     private static IEnumerable<OldPeer> OnHosts(ClusterFacts facts) =>
     [
         .. facts.OwnHosts.SelectMany(host => Of(
-            facts, MemberListOf(facts, host), $"the data of {host.Member}", mayBeSilent: facts.RoleOf(host) != HostRole.Member)),
+            facts, MemberListOf(facts, host), $"the data of {host.Member}", mayBeSilent: facts.Roles.Of(host) != HostRole.Member)),
         .. InConfigurations(facts),
     ];
 

@@ -63,7 +63,7 @@ internal static class SafetyRules
 
     // The member would apply the others' writes on top of the only copy of the old data.
     private static EtcdClusterException? CheckLostData(ClusterFacts facts, ChangeRequest request)
-        => request.StartsMembers && request.Targets.FirstOrDefault(facts.WouldMixData) is { } member
+        => request.StartsMembers && request.Targets.FirstOrDefault(facts.Data.WouldMixData) is { } member
             ? new(EtcdError.MemberDataDisputed, member.Name) { Subject = member }
             : null;
 

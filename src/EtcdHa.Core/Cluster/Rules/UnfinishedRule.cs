@@ -12,7 +12,7 @@ internal static class UnfinishedRule
     /// <summary>Checks for an unfinished restore without which the cluster cannot reach a quorum.</summary>
     public static bool IsRestoring(ClusterFacts facts)
     {
-        HostFacts[] marked = [.. facts.Hosts.Where(h => h.Restore is not null && facts.RoleOf(h) != HostRole.Foreign)];
+        HostFacts[] marked = [.. facts.Hosts.Where(h => h.Restore is not null && facts.Roles.Of(h) != HostRole.Foreign)];
         if (marked.Length == 0 || facts.RunningClusterId is not null
             || marked.All(h => h is { Restore.HasStarted: true, IsInstalled: true }))
         {
@@ -95,7 +95,7 @@ internal static class UnfinishedRule
     public static EtcdHaException? CheckMigration(ClusterFacts facts, ChangeRequest request)
     {
         bool isHarmless = request is { Scope: ChangeScope.Api, Operation: Migrate or Auxiliary or Operate };
-        return isHarmless || facts.Migration is not { } recorded ? null
+        return isHarmless || facts.Claims.Migration is not { } recorded ? null
             : new EtcdClusterException(EtcdError.OperationUnfinished, facts.Topology, $"migration ({recorded})", "")
             {
                 Subject = facts.Topology,
@@ -169,9 +169,9 @@ internal static class UnfinishedRule
 
     private static string? Recorded(ClusterFacts facts, OperationKind kind)
     {
-        OperationRecord? record = facts.Claim(facts.Members.Where(h => h.Recorded(kind) is not null), h => $"{h.Recorded(kind)}")
+        OperationRecord? record = facts.Claims.Of(facts.Members.Where(h => h.Recorded(kind) is not null), h => $"{h.Recorded(kind)}")
             ?.Hosts[0].Recorded(kind);
-        return record is not null && facts.DoubtAbout(record) is { } doubt ? $"{record}; {doubt}" : record?.ToString();
+        return record is not null && facts.Claims.DoubtAbout(record) is { } doubt ? $"{record}; {doubt}" : record?.ToString();
     }
 
     /// <param name="hint">A sentence about a switch that overrides the refusal, followed by a space.</param>

@@ -60,7 +60,7 @@ internal sealed class BackupSchedule(ClusterContext context)
     /// defaults. A copy command needs the confirmation of a refresh.
     /// </summary>
     public static EtcdBackupScheduleSettings? OnMostHosts(ClusterFacts facts)
-        => facts.Claim(facts.OwnHosts, host => host.AppliedSettings.Schedule) is { IsMajority: true, Value: { } schedule }
+        => facts.Claims.Of(facts.OwnHosts, host => host.AppliedSettings.Schedule) is { IsMajority: true, Value: { } schedule }
             ? schedule with { Copy = null }
             : null;
 

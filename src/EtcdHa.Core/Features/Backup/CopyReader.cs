@@ -61,7 +61,7 @@ internal static class CopyReader
         {
             string[] paths = [.. host.OtherDatabases.Where(isWanted).Take(MaxDatabases).Select(database => database.Path)];
             OtherDatabase[] read =
-                await OtherDatabase.ReadAsync(hosts, host.Member, paths, facts.IsUnmarked ? null : facts.Identity.Uid, cancellationToken);
+                await OtherDatabase.ReadAsync(hosts, host.Member, paths, facts.Data.IsUnmarked ? null : facts.Identity.Uid, cancellationToken);
             return host with { OtherDatabases = [.. read.UnionBy(host.OtherDatabases, database => database.Path)] };
         }
     }

@@ -34,7 +34,7 @@ internal static class ForeignDatabases
     /// </summary>
     internal static bool MayBeForeign(ClusterFacts facts, OtherDatabase database)
     {
-        if (database is not { Content: not null, ClusterId: { } id } || facts.Identity.Uid is null || facts.IsUnmarked)
+        if (database is not { Content: not null, ClusterId: { } id } || facts.Identity.Uid is null || facts.Data.IsUnmarked)
         {
             return false;
         }

@@ -37,7 +37,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public string RemovedId { get; private set; } = "";
 
     /// <summary>The member's URLs in etcd's member list after the change.</summary>
-    public IReadOnlyList<string> PeerUrls => context.Guard?.Facts.PeerUrlsOf(Topology, Member) ?? [Member.PeerUrl(Topology)];
+    public IReadOnlyList<string> PeerUrls => context.Guard?.Facts.Membership.PeerUrlsOf(Topology, Member) ?? [Member.PeerUrl(Topology)];
 
     private Disruption Removal => new(EtcdQuorumAction.Remove, Member);
 

@@ -138,6 +138,6 @@ internal sealed class NewerCopies(ClusterFacts facts, RestoreRequest request)
     private bool MayBeOfLaterRecovery(DataCopy copy)
     {
         bool isOnTimelineOfSource = Source?.Timeline?.Is(copy.Timeline) == true;
-        return facts.MayBeFromRealRecovery(copy) && !isOnTimelineOfSource;
+        return facts.Copies.MayBeFromRealRecovery(copy) && !isOnTimelineOfSource;
     }
 }

@@ -20,7 +20,7 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
 
     /// <summary>The cluster of the data; null for a survivor that is a member of the restored cluster, or that has no data.</summary>
     public ClusterIdentity? Found => source.Content is { } snapshot ? ClusterIdentity.Of(snapshot, source.Backup)
-        : Survivor is { ClusterId: not null } host && !context.Guard!.Facts.HasOwnData(host) ? host.Identity
+        : Survivor is { ClusterId: not null } host && !context.Guard!.Facts.Roles.HasOwnData(host) ? host.Identity
         : null;
 
     public Ownership Owner => Found is not { } found || Restored.Owns(found) == Ownership.Ours ? Ownership.Ours : Cluster.Owns(found);
@@ -92,7 +92,7 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
     }
 
     private Timeline? RecordedTimeline(Timeline parent) => source.Content is { } snapshot
-        ? OwnBackup?.Timeline ?? context.Guard?.Facts.RevisionOf(new SavedSnapshot(snapshot)).Timeline
+        ? OwnBackup?.Timeline ?? context.Guard?.Facts.Data.RevisionOf(new SavedSnapshot(snapshot)).Timeline
         : parent.Lineage.FirstOrDefault(timeline => timeline.ClusterId == Survivor?.ClusterId);
 
     // A blank or silent host shows nothing about the parent, even at its address: a rehearsal may run in an isolated network.
@@ -104,14 +104,14 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
         return QuorumRule.IsMajority(state.Hosts.Values.Count(HasRunParent) + state.OldHosts.Empty.Count, members);
 
         // An interrupted attempt has made a blank host one of the cluster's.
-        bool HasRunParent(HostFacts host) => context.Guard?.Facts.OwnerOf(host) == Ownership.Ours
+        bool HasRunParent(HostFacts host) => context.Guard?.Facts.Roles.OwnerOf(host) == Ownership.Ours
             && (host.Restore is null || host.ClusterId == parent.ClusterId || host.Records.Any(record => record.Revision > 0));
     }
 
     private ClusterHistory ReadHistory()
     {
         ClusterFacts? facts = context.Guard?.Facts;
-        bool areHostsCurrent = facts is { HasMostRecords: true } or { HasQuorum: true };
+        bool areHostsCurrent = facts is { Data.HasMostRecords: true } or { HasQuorum: true };
         bool hasNeighbors = source.Backup is not null && !request.IsCopy;
         return (facts?.History ?? new(Restored)).With(hasNeighbors ? BackupFiles.FindIn(Path.GetDirectoryName(source.Backup!.Path)!) : [])
             .At(facts?.ClusterId ?? context.Topology.ClusterId, followsRestores: !areHostsCurrent);

@@ -28,7 +28,7 @@ internal static class EffectRule
         }
 
         // After --force-new-cluster, the members of the other cluster exit as soon as they learn that they were removed.
-        if (step.Has(Effect.ConnectsMembers) && (facts.IsSplit || facts.ReturnedHosts.Count > 0))
+        if (step.Has(Effect.ConnectsMembers) && (facts.Membership.IsSplit || facts.ReturnedHosts.Count > 0))
         {
             return [step.Blocked("etcd must first be stopped in the cluster that you give up")];
         }

@@ -162,7 +162,7 @@ internal static class Planner
         }
 
         // The first installation makes the topology's members the whole cluster.
-        bool buildsFromGuess = step.Request?.Operation == ClusterOperation.Install && facts.IsMemberListGuessed && !facts.IsBootstrapped;
+        bool buildsFromGuess = step.Request?.Operation == ClusterOperation.Install && facts.Membership.IsGuessed && !facts.IsBootstrapped;
         if (buildsFromGuess && !step.Answers.HasFlag(NoOtherMemberExists))
         {
             return facts.Commands.IfNoOtherMember(step);
@@ -177,7 +177,7 @@ internal static class Planner
         // While the cluster lacks data, any member may have the last copy of that data.
         EtcdMember member = step.Members[0];
         bool hasData = facts.HostOf(member)?.ClusterId is not null;
-        return hasData && facts.Break is not null ? Proposals.DiscardingDataOf(step, member) : step;
+        return hasData && facts.Data.Break is not null ? Proposals.DiscardingDataOf(step, member) : step;
     }
 
     // No command would refuse these steps, because they are manual or depend on what the status has not seen.
@@ -234,7 +234,7 @@ internal static class Planner
             step = step.If(Questions.UnlistedDataIsWanted.About(Proposals.Names(unlisted)));
             step = step with { Description = "First stop the running members, or two clusters may accept writes. " + step.Description };
         }
-        else if (facts.Break is not null)
+        else if (facts.Data.Break is not null)
         {
             step = step.Noting("It may have the lost data, so first cut it off from the peer port, or stop the running members.");
         }

@@ -484,7 +484,7 @@ internal sealed class Proposals(ClusterFacts facts)
     {
         SnapshotPath = saved.Content.Path,
         SkipsHashCheck = saved.Content.Integrity == EtcdSnapshotIntegrity.NoChecksum,
-        SourceCluster = facts.OwnerOf(saved) == Ownership.Ours ? null : saved.Identity.Name,
+        SourceCluster = facts.Roles.OwnerOf(saved) == Ownership.Ours ? null : saved.Identity.Name,
     };
 
     /// <summary>Returns the command that rolls back to the snapshot that a rollback has saved.</summary>
@@ -526,11 +526,11 @@ internal sealed class Proposals(ClusterFacts facts)
         }
 
         bool isClusterUnknown = !HasCa && Topology.ClusterId is null;
-        return facts.OwnerOf(host) == Ownership.Ours || facts.RoleOf(host) == HostRole.Member || isClusterUnknown;
+        return facts.Roles.OwnerOf(host) == Ownership.Ours || facts.Roles.Of(host) == HostRole.Member || isClusterUnknown;
     }
 
     // The switch is never printed without its question.
-    private Proposal AllowDataLoss(Proposal change, EtcdMember leaving) => facts.HasDisputedData(leaving)
+    private Proposal AllowDataLoss(Proposal change, EtcdMember leaving) => facts.Data.HasDisputedData(leaving)
         ? DiscardingDataOf(change.WithRequest(change.Request! with { MayLoseData = true }), leaving)
         : change;
 

@@ -106,7 +106,7 @@ internal static class RestoreAdvice
             return "the cluster serves this data";
         }
 
-        if (facts.IsSplit)
+        if (facts.Membership.IsSplit)
         {
             return "each side of a split has its own step";
         }
@@ -118,7 +118,7 @@ internal static class RestoreAdvice
 
         // Data with the UID key may be from before the loss, even if the cluster has reached a higher revision since.
         bool mayBeFromBeforeLoss = copy.Known?.HasUidKey == true;
-        if (facts.Break is { } loss && !mayBeFromBeforeLoss && copy.Revision <= loss.Revision)
+        if (facts.Data.Break is { } loss && !mayBeFromBeforeLoss && copy.Revision <= loss.Revision)
         {
             return "the member has lost the same data as the cluster";
         }
@@ -149,7 +149,7 @@ internal static class RestoreAdvice
         }
 
         // If a break is on record, the copy's timeline shows whether it is from before or after that start.
-        bool hasStartedAlone = facts.ListVerdict.Is(MemberListDoubt.StartedAlone) && facts.Break is null;
+        bool hasStartedAlone = facts.ListVerdict.Is(MemberListDoubt.StartedAlone) && facts.Data.Break is null;
         if (hasStartedAlone && copy.Owner == Ownership.Ours && copy.StoredMembers?.Count == 1)
         {
             return "the copy has one member, so it was made after the node started alone";
@@ -162,12 +162,12 @@ internal static class RestoreAdvice
     {
         if (copy.Relation == Relation.Elsewhere)
         {
-            return facts.MayBeFromRealRecovery(copy) ? null : "the copy is from a rehearsal";
+            return facts.Copies.MayBeFromRealRecovery(copy) ? null : "the copy is from a rehearsal";
         }
 
         if (copy.Relation == Relation.AfterBreak)
         {
-            if (facts.Break is not null)
+            if (facts.Data.Break is not null)
             {
                 return "the cluster already serves the data from after the loss";
             }
@@ -176,7 +176,7 @@ internal static class RestoreAdvice
             return isBreakOfCurrentTimeline ? null : "a restore has already dealt with this loss";
         }
 
-        if (facts.Break is { HasOldData: true } loss)
+        if (facts.Data.Break is { HasOldData: true } loss)
         {
             return copy.Revision > loss.Revision ? null : "the cluster has gone back in time, but not behind this copy";
         }
@@ -283,7 +283,7 @@ internal static class RestoreAdvice
     // Only the operator knows whether such a copy is newer than those of the cluster's history, so its question comes first.
     private static bool MayBeNewest(ClusterFacts facts, DataCopy copy, DataCopy[] ready)
     {
-        if (facts.MayBeFromRealRecovery(copy))
+        if (facts.Copies.MayBeFromRealRecovery(copy))
         {
             return true;
         }
@@ -437,7 +437,7 @@ internal static class RestoreAdvice
         }
 
         bool offersDataAfterBreak = facts.Copies.Any(other => other.Relation == Relation.AfterBreak && IsUseful(facts, other));
-        if (offersDataAfterBreak && facts.Break is null)
+        if (offersDataAfterBreak && facts.Data.Break is null)
         {
             restore = restore.Discarding($"{writes}, and the data from after the loss", Questions.DataBeforeBreakIsWanted);
         }
@@ -489,7 +489,7 @@ internal static class RestoreAdvice
         }
 
         // The revisions of two sides have nothing to do with each other.
-        if (copy is MemberCopy side && facts.HasQuorum && (facts.MayHaveLostData || facts.HasDisputedData(side.Host)))
+        if (copy is MemberCopy side && facts.HasQuorum && (facts.MayHaveLostData || facts.Data.HasDisputedData(side.Host)))
         {
             return $"all writes that are not in the database of {side.Host}, whatever their revision";
         }
@@ -506,7 +506,7 @@ internal static class RestoreAdvice
     // The histories of a running cluster and the source have diverged, so even a source with a higher revision lacks some writes.
     private static Proposal AddLoss(ClusterFacts facts, Proposal restore, string writes)
     {
-        if (facts.IsSplit)
+        if (facts.Membership.IsSplit)
         {
             return restore.Discarding($"{writes}. The data of all sides is renamed, and replaced", Questions.NoSideIsCorrect);
         }

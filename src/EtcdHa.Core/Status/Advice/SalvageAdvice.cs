@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Advice;
 
@@ -224,7 +225,7 @@ internal static class SalvageAdvice
         }
 
         bool isRecent = facts.Now - backup.Time < TimeSpan.FromDays(1);
-        return isRecent && !facts.IsRestoredSince(backup.ClusterId ?? "");
+        return isRecent && !facts.Data.IsRestoredSince(backup.ClusterId ?? "");
     }
 
     // Returns what Repair-EtcdDatabase records as the source of its backup.

@@ -20,7 +20,7 @@ internal static class StartVerdict
             return RestoreIsUnfinished;
         }
 
-        if (members.FirstOrDefault(facts.KeepsLostData) is { } withLostData)
+        if (members.FirstOrDefault(facts.Data.KeepsLostData) is { } withLostData)
         {
             return $"that would start {withLostData}, and mix its data with that of the running members";
         }
@@ -55,7 +55,7 @@ internal static class StartVerdict
 
     /// <summary>Checks whether a member may run with the data that it has.</summary>
     public static bool MayRun(ClusterFacts facts, EtcdMember member)
-        => !UnfinishedRule.IsRestoring(facts) && !facts.KeepsLostData(member) && HasUsableData(facts, member);
+        => !UnfinishedRule.IsRestoring(facts) && !facts.Data.KeepsLostData(member) && HasUsableData(facts, member);
 
     /// <summary>Also true for a member that needs no data, because it has not joined yet.</summary>
     public static bool HasUsableData(ClusterFacts facts, EtcdMember member)
@@ -114,7 +114,7 @@ internal static class StartVerdict
 
     private static bool MayOthersHaveDifferentData(ClusterFacts facts)
     {
-        HostFacts[] withData = [.. facts.Members.Where(host => !facts.HasStartedEmpty(host) && !IsUnreadable(host))];
+        HostFacts[] withData = [.. facts.Members.Where(host => !facts.Data.HasStartedEmpty(host) && !IsUnreadable(host))];
         int unreachable = facts.Unreachable.Count();
         if (withData.Length + unreachable < 2)
         {
@@ -132,7 +132,7 @@ internal static class StartVerdict
     private static bool MayVoteWithoutData(ClusterFacts facts, HostFacts host)
     {
         bool keepsTryingToJoin = host.ClusterId is null && host.Etcd.HasExited && host.Etcd.IsKubeletRunning;
-        bool waitsForQuorum = facts.HasStartedEmpty(host) && host.Etcd.MayRun;
+        bool waitsForQuorum = facts.Data.HasStartedEmpty(host) && host.Etcd.MayRun;
         return (keepsTryingToJoin || waitsForQuorum) && facts.StatusOf(host.Member).State == EtcdMemberState.DataLost;
     }
 }

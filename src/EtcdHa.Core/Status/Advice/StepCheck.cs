@@ -6,6 +6,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Advice;
 
@@ -176,12 +177,12 @@ internal static class StepCheck
 
         HostFacts[] majority = RestoreRule.Recoverable(facts.Topology, RestoreRule.Intact(facts));
         HostFacts? newestOfMajority = majority.MaxBy(Position);
-        if (newestOfMajority is null || newestOfMajority.ClusterId == facts.ClusterId || facts.OwnerOf(newestOfMajority) != Ownership.Ours)
+        if (newestOfMajority is null || newestOfMajority.ClusterId == facts.ClusterId || facts.Roles.OwnerOf(newestOfMajority) != Ownership.Ours)
         {
             return false;
         }
 
-        HostFacts newestOfAll = facts.OwnHosts.Where(facts.HasOwnData).MaxBy(Position)!;
+        HostFacts newestOfAll = facts.OwnHosts.Where(facts.Roles.HasOwnData).MaxBy(Position)!;
         return newestOfAll.ClusterId == newestOfMajority.ClusterId;
 
         // The Raft index alone is unreliable, because a restore resets it.
@@ -198,7 +199,7 @@ internal static class StepCheck
         }
 
         // A refresh would take the identity of one side, or of the members that must be stopped.
-        if (facts.IsSplit || step.Kind == EtcdActionKind.Stop)
+        if (facts.Membership.IsSplit || step.Kind == EtcdActionKind.Stop)
         {
             return [blocked];
         }

@@ -7,6 +7,7 @@ using EtcdHa.Core.Features.Salvage.Database;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Host.Sessions;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Collect;
 
@@ -56,7 +57,7 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
 
     private async Task<HostFacts> VerifyAsync(HostFacts host, CancellationToken cancellationToken)
     {
-        bool isNeeded = !facts.HasQuorum || facts.NeedsRollback || facts.DisputedSides.Count > 0;
+        bool isNeeded = !facts.HasQuorum || facts.NeedsRollback || facts.Data.DisputedSides.Count > 0;
 
         // A known cause does not spare the scan, because its fix starts etcd, which would overwrite an older cluster.
         bool isDown = host.IsDamaged || !host.Etcd.IsRunning;

@@ -29,7 +29,7 @@ internal static class MemberStatuses
             return status;
         }
 
-        if (facts.HasStartedEmpty(host) && status.State != EtcdMemberState.DataUnavailable)
+        if (facts.Data.HasStartedEmpty(host) && status.State != EtcdMemberState.DataUnavailable)
         {
             return status with { State = EtcdMemberState.DataLost, Reason = "the member has lost its data, and has started again empty" };
         }

@@ -16,7 +16,7 @@ internal static class OtherCluster
 
         return facts.Hosts
             .Where(host => host.ClusterId is not null)
-            .FirstOrDefault(host => facts.OwnerOf(host) == Ownership.Unknown || facts.Identity.HasSameIdAndCa(host.Identity))
+            .FirstOrDefault(host => facts.Roles.OwnerOf(host) == Ownership.Unknown || facts.Identity.HasSameIdAndCa(host.Identity))
             ?.Identity;
     }
 

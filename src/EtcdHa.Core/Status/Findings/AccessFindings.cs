@@ -71,6 +71,6 @@ internal static class AccessFindings
     {
         ChangeRequest request = new(ClusterOperation.Auxiliary, [.. facts.Topology.Members.Where(facts.CanChange)]);
         Proposal unlock = new("Remove the locks.", "Unlock-EtcdHost", request);
-        return facts.Migration is { } migration ? unlock.With("NewMember", migration.NewMembers.ToArray()) : unlock;
+        return facts.Claims.Migration is { } migration ? unlock.With("NewMember", migration.NewMembers.ToArray()) : unlock;
     }
 }

@@ -11,6 +11,7 @@ using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -398,7 +399,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         }
 
         string evidence = $"the API server works, but uses another etcd ({Endpoints})";
-        bool isExpected = host.IsListed && facts.Kubernetes?.HasData == true && facts.Migration is null;
+        bool isExpected = host.IsListed && facts.Kubernetes?.HasData == true && facts.Claims.Migration is null;
         if (!isExpected)
         {
             return new(ApiServerEndpointsWrong, Info, host.Host, evidence);

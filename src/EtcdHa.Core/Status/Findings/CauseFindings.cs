@@ -211,7 +211,7 @@ internal static class CauseFindings
         }
 
         EtcdActionKind kind = KindOfCmdlet(cause);
-        bool canReplaceCa = HasDedicatedHosts(facts) && facts.TrustsStagedCa(host) == false;
+        bool canReplaceCa = HasDedicatedHosts(facts) && facts.Roles.TrustsStagedCa(host) == false;
         bool canRenew = HasDedicatedHosts(facts) && facts.IsCaKeyAvailable;
         return Proposals.ReplaceCa(member).As(kind).When(canReplaceCa)
             .OrElse(renew.As(kind).When(canRenew))

@@ -21,7 +21,7 @@ internal static class CertificateFindings
     public static DateTimeOffset? FirstExpiry(ClusterFacts facts)
     {
         // A member that has lost its data, or has never started, still has its certificates.
-        IEnumerable<HostFacts> withoutData = facts.Hosts.Where(host => facts.RoleOf(host) == HostRole.Empty && host.IsInstalled);
+        IEnumerable<HostFacts> withoutData = facts.Hosts.Where(host => facts.Roles.Of(host) == HostRole.Empty && host.IsInstalled);
         HostCertificate[] onHosts = [.. CertificatesOnHosts(facts), .. withoutData.SelectMany(EtcdCertificatesOf)];
         DateTimeOffset? onPorts = FirstExpiryOnPorts(facts);
         if (onPorts is null && onHosts.All(certificate => certificate.IsCa))
@@ -373,7 +373,7 @@ internal static class CertificateFindings
         => facts.Health.Select(row => row.CertificateNotAfter).Append(facts.CertificateNotAfter).Min();
 
     private static IEnumerable<HostCertificate> CertificatesOnHosts(ClusterFacts facts)
-        => facts.Hosts.Where(host => facts.RoleOf(host) is HostRole.Member or HostRole.Unknown)
+        => facts.Hosts.Where(host => facts.Roles.Of(host) is HostRole.Member or HostRole.Unknown)
             .SelectMany(host => EtcdCertificatesOf(host).Concat(KubernetesCertificatesOf(facts, host)));
 
     private static IEnumerable<HostCertificate> EtcdCertificatesOf(HostFacts host)

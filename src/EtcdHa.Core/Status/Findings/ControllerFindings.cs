@@ -76,7 +76,7 @@ internal static class ControllerFindings
     {
         int failed = ListedHosts(facts).Count(host => host.Failure is not null);
         bool isUnknown = failed == facts.Topology.ControlPlaneHosts().Count;
-        if (!isUnknown || facts.MostRecorded<ObjectRestoreRecord>(facts.Members) is not { } record)
+        if (!isUnknown || facts.Claims.MostRecorded<ObjectRestoreRecord>(facts.Members) is not { } record)
         {
             return null;
         }

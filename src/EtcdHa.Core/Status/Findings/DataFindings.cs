@@ -5,6 +5,7 @@ using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -37,7 +38,7 @@ internal static class DataFindings
 
     public static IEnumerable<Finding> FindDataLoss(ClusterFacts facts)
     {
-        if (facts.MayHaveLostData && !facts.IsSplit)
+        if (facts.MayHaveLostData && !facts.Membership.IsSplit)
         {
             yield return ReportDataLoss(facts);
         }
@@ -50,7 +51,7 @@ internal static class DataFindings
     /// <summary>Reports hosts that run an earlier cluster ID. Until the topology has that ID, their data cannot be examined.</summary>
     public static IEnumerable<Finding> FindRevertedHosts(ClusterFacts facts)
     {
-        if (!facts.IsReverted || facts.IsSplit || UnfinishedRule.IsRestoring(facts))
+        if (!facts.IsReverted || facts.Membership.IsSplit || UnfinishedRule.IsRestoring(facts))
         {
             yield break;
         }
@@ -71,7 +72,7 @@ internal static class DataFindings
             .Where(copy => copy.Relation == Relation.Elsewhere && copy.Backup is not null);
         foreach (SnapshotCopy best in backups.DistinctBy(copy => copy.Timeline?.Name))
         {
-            string origin = facts.MayBeFromRealRecovery(best) ? "which may have replaced it" : "such as a rehearsal";
+            string origin = facts.Copies.MayBeFromRealRecovery(best) ? "which may have replaced it" : "such as a rehearsal";
             yield return new Finding(
                 BackupOfCopy, Info, null,
                 $"{Path.GetFileName(best.Path)} is from a restored copy of this cluster, {origin}: "
@@ -81,7 +82,7 @@ internal static class DataFindings
 
     public static IEnumerable<Finding> FindInconsistentData(ClusterFacts facts)
     {
-        if (facts.DisputedSides.Count > 0)
+        if (facts.Data.DisputedSides.Count > 0)
         {
             yield return SplitFindings.ReportDisputedSides(facts);
             yield break;
@@ -129,7 +130,7 @@ internal static class DataFindings
         string evidence = $"the cluster may have lost data: {DescribeDataLoss(facts)}";
 
         // The evidence of a break already has the present revision.
-        if (facts.Break is null)
+        if (facts.Data.Break is null)
         {
             evidence += $". It now has {facts.PresentData}";
         }
@@ -151,7 +152,7 @@ internal static class DataFindings
 
     private static string DescribeDataLoss(ClusterFacts facts)
     {
-        if (facts.Break is { } timelineBreak)
+        if (facts.Data.Break is { } timelineBreak)
         {
             return timelineBreak.Evidence;
         }
@@ -177,7 +178,7 @@ internal static class DataFindings
             return facts.Commands.AcceptRunningMembers();
         }
 
-        if (facts.Break is not null || facts.IsEmptied)
+        if (facts.Data.Break is not null || facts.IsEmptied)
         {
             return facts.Commands.IfPresentDataIsWanted(facts.Commands.KeepData());
         }
@@ -189,7 +190,7 @@ internal static class DataFindings
     // Such a member hangs or crashes only until the others' Raft log is as long as its own.
     private static IEnumerable<Proposal> StopMembersWithLostData(ClusterFacts facts)
         => from member in facts.Topology.Members
-           where facts.WouldMixData(member) && facts.IsKeptRunning(member)
+           where facts.Data.WouldMixData(member) && facts.IsKeptRunning(member)
            select facts.Commands.Stop(member).Noting("It has the lost data, and would soon mix it with the others' writes.");
 
     // A damaged database can look empty to etcd, which then overwrites what is left of the old data.
@@ -202,7 +203,7 @@ internal static class DataFindings
             running, ShellSteps.CopyData(facts.Topology));
 
         // IsEmptied needs a listed control plane host. Without one, a record or a backup has shown the loss.
-        bool hasNewKubernetes = facts.Kubernetes?.WithoutKubeadmSince is not null && facts.Break is not { HasOldData: true };
+        bool hasNewKubernetes = facts.Kubernetes?.WithoutKubeadmSince is not null && facts.Data.Break is not { HasOldData: true };
         bool hasStartedEmpty = facts.IsEmptied || hasNewKubernetes;
         return stop.When(hasStartedEmpty && running.Length > 0).If(Questions.DataWasLost) with
         {

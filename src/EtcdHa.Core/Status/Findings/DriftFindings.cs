@@ -62,7 +62,7 @@ internal static class DriftFindings
     private static Proposal[] StepsToReplaceCa(ClusterFacts facts, EtcdMember[] members, HostFacts usual)
     {
         string names = Proposals.Names(members);
-        bool isStaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa && facts.TrustsStagedCa(usual) == true;
+        bool isStaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa && facts.Roles.TrustsStagedCa(usual) == true;
         if (!isStaged || !(facts.Staged.HasCaKey || usual.AppliedSettings.HasCaKey))
         {
             string task = $"Have the CA of {usual.Member} issue the certificates of {names}. Put them and that CA's certificate on each "
@@ -104,7 +104,7 @@ internal static class DriftFindings
     private static HostFacts? HostWithUsualCa(ClusterFacts facts)
     {
         HostFacts[] hosts = [.. HostsWithPeerCa(facts)];
-        return hosts.MaxBy(host => (facts.IsHealthy(host.Member), MayHaveQuorum(host), facts.TrustsStagedCa(host) == true));
+        return hosts.MaxBy(host => (facts.IsHealthy(host.Member), MayHaveQuorum(host), facts.Roles.TrustsStagedCa(host) == true));
 
         bool MayHaveQuorum(HostFacts host)
             => facts.Topology.Members.Count - hosts.Count(other => !other.Ca!.Overlaps(host.Ca!)) >= facts.Majority;
@@ -118,7 +118,7 @@ internal static class DriftFindings
         bool isRotatingCa = facts.Staged.IsRotatingCa || UnfinishedRule.RecordedRotation(facts) is not null;
         bool isRestoring = facts.OwnHosts.Any(host => host.Restore is not null || host.IsControlPlaneStopped);
         bool isUnknown = UnfinishedRule.UnknownOperations(facts) is not null;
-        return isRotatingCa || isRestoring || isUnknown || UnfinishedRule.IsUpgrading(facts) || facts.Migration is not null;
+        return isRotatingCa || isRestoring || isUnknown || UnfinishedRule.IsUpgrading(facts) || facts.Claims.Migration is not null;
     }
 
     private static bool IsTopologyOutdated(ClusterFacts facts)
@@ -136,7 +136,7 @@ internal static class DriftFindings
     private static IEnumerable<Finding> FindDifferingImages(ClusterFacts facts)
     {
         HostFacts[] hosts = [.. facts.Members.Where(host => host.Image is not null)];
-        if (facts.Claim(hosts, host => host.Image) is not { } usual)
+        if (facts.Claims.Of(hosts, host => host.Image) is not { } usual)
         {
             yield break;
         }
@@ -178,7 +178,7 @@ internal static class DriftFindings
     private static IEnumerable<Finding> FindDifferingSchedules(ClusterFacts facts)
     {
         // If the hosts agree with each other, the topology is outdated or not applied yet. Other findings report that.
-        if (facts.Claim(facts.Members, host => host.AppliedSettings.Schedule) is not { } usual || usual.Others.Count == 0)
+        if (facts.Claims.Of(facts.Members, host => host.AppliedSettings.Schedule) is not { } usual || usual.Others.Count == 0)
         {
             yield break;
         }
@@ -306,7 +306,7 @@ internal static class DriftFindings
         }
 
         // The finding names a member only if that member alone differs from most hosts.
-        HostClaim<HostFacts, string?> usual = facts.Claim(hosts.Where(host => valueOf(host) is not null), valueOf)!;
+        HostClaim<HostFacts, string?> usual = facts.Claims.Of(hosts.Where(host => valueOf(host) is not null), valueOf)!;
         string? oddMember = usual.IsMajority && usual.Others.Count == 1 ? usual.Others[0].Member.Name : null;
         string values = string.Join("; ", groups.Select(group => $"{group.Key} on {Proposals.Names(group)}"));
         yield return new Finding(HostsDiffer, Warning, oddMember, $"{subject} differs between hosts: {values}", step);

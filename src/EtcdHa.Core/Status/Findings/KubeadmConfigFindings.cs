@@ -57,7 +57,7 @@ internal static class KubeadmConfigFindings
 
             // The cause of a split is all that the operator needs to see.
             string intro = $"etcd's settings differ from {file.Source}: ";
-            if (facts.IsSplit && differing.FirstOrDefault(flag => flag.Name == InitialCluster) is { } initialCluster)
+            if (facts.Membership.IsSplit && differing.FirstOrDefault(flag => flag.Name == InitialCluster) is { } initialCluster)
             {
                 string cause = intro + DescribeFlag(facts, initialCluster, settings);
                 yield return new Finding(KubeadmConfigDiffers, Warning, host.Member.Name, cause) { IsCause = true };
@@ -133,7 +133,7 @@ internal static class KubeadmConfigFindings
         }
 
         // EtcdHa's own file repeats the topology. DriftFindings compares the manifest with that, except during a split.
-        return facts.IsSplit ? KubeadmFile.TryRead(host.KubeadmConfig, MemberItems.KubeadmConfigPath) : null;
+        return facts.Membership.IsSplit ? KubeadmFile.TryRead(host.KubeadmConfig, MemberItems.KubeadmConfigPath) : null;
     }
 
     private static bool ExitsWithoutCause(ClusterFacts facts, HostFacts host)

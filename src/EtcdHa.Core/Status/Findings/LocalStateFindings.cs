@@ -16,7 +16,7 @@ internal static class LocalStateFindings
     public static IEnumerable<Finding> FindStaleLocalState(ClusterFacts facts)
     {
         // Neither side of a split, nor a cluster that went back in time, shows the topology to be older than the hosts.
-        if ((facts.IsSplit || facts.IsReverted) && !UnfinishedRule.IsRestoring(facts))
+        if ((facts.Membership.IsSplit || facts.IsReverted) && !UnfinishedRule.IsRestoring(facts))
         {
             yield break;
         }
@@ -35,7 +35,7 @@ internal static class LocalStateFindings
     /// <summary>Reports the peers that only the hosts' configurations name, and that do not answer.</summary>
     public static IEnumerable<Finding> FindSilentPeers(ClusterFacts facts)
     {
-        if (facts.CurrentMemberList is not null || facts.UnlistedMembers.Count > 0 || facts.Topology.MemberListGuessed)
+        if (facts.Membership.Current is not null || facts.UnlistedMembers.Count > 0 || facts.Topology.MemberListGuessed)
         {
             yield break;
         }
@@ -66,7 +66,7 @@ internal static class LocalStateFindings
 
         // Only a DNS name can lead a refresh to a member's new host.
         List<Proposal> steps = [facts.Commands.Refresh()];
-        foreach (EtcdMember member in facts.Topology.Members.Where(facts.AnswersFromOtherHost))
+        foreach (EtcdMember member in facts.Topology.Members.Where(facts.Membership.AnswersFromOtherHost))
         {
             Proposal edit = Proposals.Manual(
                 Effect.Reads, $"In the topology, set the address and the SSH target of {member} to the host that runs it.", member);
@@ -84,7 +84,7 @@ internal static class LocalStateFindings
 
     private static Finding? FindMigratedCluster(ClusterFacts facts)
     {
-        if (!facts.HasLeftOldMembers || facts.Migration is not null || MayHostsHaveData(facts))
+        if (!facts.HasLeftOldMembers || facts.Claims.Migration is not null || MayHostsHaveData(facts))
         {
             return null;
         }
@@ -99,7 +99,7 @@ internal static class LocalStateFindings
 
     private static bool MayHostsHaveData(ClusterFacts facts)
     {
-        if (facts.OwnHosts.Any(facts.HasOwnData))
+        if (facts.OwnHosts.Any(facts.Roles.HasOwnData))
         {
             return true;
         }

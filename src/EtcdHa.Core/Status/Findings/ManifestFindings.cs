@@ -20,7 +20,7 @@ internal static class ManifestFindings
 {
     public static IEnumerable<Finding> FindBrokenManifests(ClusterFacts facts)
     {
-        foreach (HostFacts host in facts.Hosts.Where(host => facts.OwnerOf(host) != Ownership.Foreign))
+        foreach (HostFacts host in facts.Hosts.Where(host => facts.Roles.OwnerOf(host) != Ownership.Foreign))
         {
             Finding? finding = FindDataInContainer(facts, host)
                 ?? FindMovedManifest(facts, host)

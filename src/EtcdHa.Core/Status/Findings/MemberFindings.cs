@@ -32,7 +32,7 @@ internal static class MemberFindings
         findings.AddRange(FindMembersNotInTopology(facts));
 
         // A migration changes the member list, and stops the old members, on purpose.
-        if (facts.Migration is not null)
+        if (facts.Claims.Migration is not null)
         {
             findings.RemoveAll(finding => finding.Id is MemberNotInTopology or MemberNotInCluster or MemberStopped);
         }
@@ -117,7 +117,7 @@ internal static class MemberFindings
             return ReportCopiedData(facts, host, original);
         }
 
-        if (facts.KeepsLostData(member))
+        if (facts.Data.KeepsLostData(member))
         {
             Proposal keepStopped = Proposals.Manual(
                 Effect.Reads, $"Do not start {member} before the restore. That would mix the data of both sides.", member);
@@ -267,7 +267,7 @@ internal static class MemberFindings
         }
 
         // The finding about the disputed data has the repair, as one of its answers.
-        return Report(facts, member, MemberDataLost, reason, Replace(facts, member).When(facts.DisputedSides.Count == 0));
+        return Report(facts, member, MemberDataLost, reason, Replace(facts, member).When(facts.Data.DisputedSides.Count == 0));
     }
 
     private static bool IsBeingChanged(ClusterFacts facts, EtcdMember member)
@@ -301,7 +301,7 @@ internal static class MemberFindings
     // Returns the member whose data directory was copied to this host; null if the host's data is no such copy.
     private static EtcdMember? FindOriginalOfCopiedData(ClusterFacts facts, HostFacts host)
     {
-        bool hasOtherIdThanListed = facts.EntryAt(host.Member) is { } entry && entry.Id != host.MemberId;
+        bool hasOtherIdThanListed = facts.Membership.EntryAt(host.Member) is { } entry && entry.Id != host.MemberId;
 
         // If two hosts have only swapped their addresses, the name in etcd's settings is the other member's too.
         bool hasOwnName = host.Etcd.Settings?["name"] == host.Member.Name;
@@ -313,7 +313,7 @@ internal static class MemberFindings
         return facts.Members
             .Where(other => other.Member != host.Member && other.Etcd.DataIds == host.Etcd.DataIds)
             .Select(other => other.Member)
-            .FirstOrDefault(other => facts.EntryAt(other)?.Id == host.MemberId);
+            .FirstOrDefault(other => facts.Membership.EntryAt(other)?.Id == host.MemberId);
     }
 
     // No cmdlet does this, because each refuses to touch the data of a current member.
@@ -338,7 +338,7 @@ internal static class MemberFindings
     // revision, so newer data is not a leftover from before a restore, and may be the only good copy.
     private static string? WhyDataMayBeNewer(ClusterFacts facts, HostFacts host)
     {
-        bool isLeftover = facts.HasQuorum && facts.RoleOf(host) == HostRole.Leftover;
+        bool isLeftover = facts.HasQuorum && facts.Roles.Of(host) == HostRole.Leftover;
         if (!isLeftover || host.Position?.Revision is not { } revision)
         {
             return null;
@@ -511,7 +511,7 @@ internal static class MemberFindings
             return false;
         }
 
-        return facts.HostOf(member) is { } host && facts.TrustsStagedCa(host) == false;
+        return facts.HostOf(member) is { } host && facts.Roles.TrustsStagedCa(host) == false;
     }
 
     // Checks whether the repair of a member should wait, because another member that is down may return with its data.
@@ -600,7 +600,7 @@ internal static class MemberFindings
     // --force-new-cluster also removes members that have newer data. Such a member is never contacted, so its log shows no removal.
     private static bool MayHaveBeenRemovedByForce(ClusterFacts facts, EtcdMember member)
     {
-        bool hasOwnData = facts.Absent.Any(absent => absent.Member == member && absent.Content == HostContent.OwnData);
+        bool hasOwnData = facts.Membership.Absent.Any(absent => absent.Member == member && absent.Content == HostContent.OwnData);
         return hasOwnData && !EtcdLog.ReportsRemoval(facts.HostOf(member)!.Log);
     }
 

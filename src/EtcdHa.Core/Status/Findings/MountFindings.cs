@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Findings;
 
@@ -13,7 +14,7 @@ internal static class MountFindings
     {
         // The empty data can have another cluster ID, so the role of the host shows nothing.
         HostFacts[] hosts =
-            [.. facts.Hosts.Where(host => host.Etcd.MissingMount is not null && facts.OwnerOf(host) != Ownership.Foreign)];
+            [.. facts.Hosts.Where(host => host.Etcd.MissingMount is not null && facts.Roles.OwnerOf(host) != Ownership.Foreign)];
         if (hosts.Length == 0)
         {
             return [];

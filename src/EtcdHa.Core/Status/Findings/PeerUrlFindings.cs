@@ -4,6 +4,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -16,7 +17,7 @@ internal static class PeerUrlFindings
     {
         foreach (EtcdMember member in facts.Topology.Members.Where(member => !facts.IsForeign(member)))
         {
-            if (facts.EntryAt(member) is not { } entry)
+            if (facts.Membership.EntryAt(member) is not { } entry)
             {
                 continue;
             }

@@ -38,7 +38,7 @@ internal static class QuorumFindings
             return false;
         }
 
-        bool hasMigrated = facts.Migration is not null && facts.HasLeftOldMembers;
+        bool hasMigrated = facts.Claims.Migration is not null && facts.HasLeftOldMembers;
         if (hasMigrated)
         {
             return false;
@@ -51,7 +51,7 @@ internal static class QuorumFindings
         }
 
         bool runsUnderOtherId = facts.IsOtherCluster && facts.RunningClusterId is not null && facts.Commands.Refresh().Helps;
-        return !facts.IsSplit && !runsUnderOtherId;
+        return !facts.Membership.IsSplit && !runsUnderOtherId;
     }
 
     /// <summary>Checks whether the members must stay down until an unfinished restore is resumed or abandoned.</summary>
@@ -84,7 +84,7 @@ internal static class QuorumFindings
         }
 
         string evidence = $"the cluster may have more members than {Proposals.Names(facts.Topology.Members)}, because {reason}";
-        bool isEmpty = facts.RunsWithoutData;
+        bool isEmpty = facts.Membership.RunsWithoutData;
         if (isEmpty)
         {
             evidence += ". The cluster in the topology runs, but has no data";
@@ -144,7 +144,7 @@ internal static class QuorumFindings
         // If the data is disputed, that finding has a restore for each side.
         List<Proposal> steps = [Proposals.Measure];
         MemberCopy? best = facts.Copies.OfType<MemberCopy>().FirstOrDefault(copy => copy.Problem is null);
-        if (best is not null && facts.DisputedSides.Count == 0)
+        if (best is not null && facts.Data.DisputedSides.Count == 0)
         {
             steps.Add(facts.Commands.RollBackTo(best.Host).If(Questions.WritesKeepFailing));
         }
@@ -221,7 +221,7 @@ internal static class QuorumFindings
 
     private static Finding ReportUntrustedKeys(ClusterFacts facts)
     {
-        bool isStagedCaCurrent = facts.OwnHosts.Any(host => facts.TrustsStagedCa(host) == true);
+        bool isStagedCaCurrent = facts.OwnHosts.Any(host => facts.Roles.TrustsStagedCa(host) == true);
         Proposal refresh = facts.Commands.Refresh().When(!isStagedCaCurrent);
         EtcdMember[] unreachable = [.. facts.Unreachable];
         Proposal reconnect = Proposals.Reconnect(unreachable).When(unreachable.Length > 0) with
@@ -238,7 +238,7 @@ internal static class QuorumFindings
         IEnumerable<string> causes = SameCause.Merge(failed, member => member.Name, member => facts.StatusOf(member).Reason + ".");
         return new Finding(
             NeverStarted, Critical, null, $"the cluster is installed, but has never started: {string.Join(' ', causes)}",
-            [.. facts.Commands.FinishInstallation(failed), facts.Commands.ImportFromOtherNode().When(facts.IsMemberListGuessed)]);
+            [.. facts.Commands.FinishInstallation(failed), facts.Commands.ImportFromOtherNode().When(facts.Membership.IsGuessed)]);
     }
 
     private static Finding ReportNotInstalled(ClusterFacts facts)
@@ -286,16 +286,16 @@ internal static class QuorumFindings
             return true;
         }
 
-        bool hasOtherData = facts.Hosts.Any(host => facts.RoleOf(host) is HostRole.Leftover or HostRole.Foreign);
+        bool hasOtherData = facts.Hosts.Any(host => facts.Roles.Of(host) is HostRole.Leftover or HostRole.Foreign);
         bool runsOtherEtcd = facts.Hosts.Where(host => host.Etcd.IsRunning)
-            .Any(host => isManagedByOtherTool || facts.RoleOf(host) == HostRole.Unknown);
+            .Any(host => isManagedByOtherTool || facts.Roles.Of(host) == HostRole.Unknown);
         bool reportsUnknownId = facts.ClusterId is null && facts.Health.Any(row => row.ClusterId is not null);
         return hasOtherData || runsOtherEtcd || reportsUnknownId;
     }
 
     private static bool CanConfirmMemberList(ClusterFacts facts)
     {
-        bool isOneCluster = facts.HasQuorum && !facts.IsSplit;
+        bool isOneCluster = facts.HasQuorum && !facts.Membership.IsSplit;
         return isOneCluster && facts.Topology.MemberListGuessed && !facts.ListVerdict.Is(MemberListDoubt.StartedAlone);
     }
 

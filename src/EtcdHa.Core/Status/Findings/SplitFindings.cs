@@ -6,6 +6,7 @@ using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -17,7 +18,7 @@ internal static class SplitFindings
     /// <summary>Reports several clusters that accept writes, whether on the topology's hosts or on those that were declared lost.</summary>
     public static IEnumerable<Finding> FindSeparateClusters(ClusterFacts facts)
     {
-        bool isSplit = facts.IsSplit && !UnfinishedRule.IsRestoring(facts);
+        bool isSplit = facts.Membership.IsSplit && !UnfinishedRule.IsRestoring(facts);
         if (!isSplit && facts.ReturnedHosts.Count == 0)
         {
             yield break;
@@ -28,7 +29,7 @@ internal static class SplitFindings
         if (isSplit)
         {
             // A side that a restore has made from the other one is probably the cluster now, so it comes first.
-            sides.AddRange(facts.Sides.OrderByDescending(side => WasCreatedByRestore(facts, side)).Select(side => SideOf(facts, side)));
+            sides.AddRange(facts.Membership.Sides.OrderByDescending(side => WasCreatedByRestore(facts, side)).Select(side => SideOf(facts, side)));
         }
         else
         {
@@ -55,7 +56,7 @@ internal static class SplitFindings
     public static IEnumerable<Finding> FindUnlistedMembersWithData(ClusterFacts facts)
     {
         EtcdMember[] unlisted = facts.ListVerdict.InDoubtWith(HostContent.OwnData);
-        if (unlisted.Length == 0 || facts.IsSplit)
+        if (unlisted.Length == 0 || facts.Membership.IsSplit)
         {
             yield break;
         }
@@ -74,7 +75,7 @@ internal static class SplitFindings
     /// <summary>Reports <see cref="ClusterFacts.DisputedSides"/>.</summary>
     public static Finding ReportDisputedSides(ClusterFacts facts)
     {
-        Side[] sides = [.. facts.DisputedSides.OrderByDescending(WeightOf).Select(side => SideOf(facts, side))];
+        Side[] sides = [.. facts.Data.DisputedSides.OrderByDescending(WeightOf).Select(side => SideOf(facts, side))];
         return new Finding(
             EtcdFindingId.DataInconsistent, Critical, null,
             $"the members have different data, and a majority can be wrong, because it may have started empty. {Describe(sides)}",
@@ -145,7 +146,7 @@ internal static class SplitFindings
     private static Proposal Rejoin(ClusterFacts facts, EtcdMember[] others, IReadOnlyList<EtcdMember> kept)
     {
         // Members of one cluster with different Raft logs may never agree on a change of the member list.
-        bool isRaftStuck = facts.DisputedSides.Count > 0 && (facts.View.Leader is null || facts.Health.Any(row => row.HasCommitTimedOut));
+        bool isRaftStuck = facts.Data.DisputedSides.Count > 0 && (facts.View.Leader is null || facts.Health.Any(row => row.HasCommitTimedOut));
         bool canRepair = others.Length == 1 && kept.Any(facts.IsHealthy) && !isRaftStuck;
         Proposal rejoin = Proposals.DiscardingDataOf(facts.Commands.Repair(others[0]), others[0]).When(canRepair);
         foreach (EtcdMember survivor in kept.Where(facts.CanChange).OrderByDescending(facts.LatestRevisionOn))

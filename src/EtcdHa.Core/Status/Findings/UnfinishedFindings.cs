@@ -33,7 +33,7 @@ internal static class UnfinishedFindings
 
     public static IEnumerable<Finding> FindMigration(ClusterFacts facts)
     {
-        if (facts.Migration is not { } recorded)
+        if (facts.Claims.Migration is not { } recorded)
         {
             yield break;
         }
@@ -98,7 +98,7 @@ internal static class UnfinishedFindings
             yield break;
         }
 
-        UpgradeRecord? recorded = facts.MostRecorded<UpgradeRecord>(facts.Members);
+        UpgradeRecord? recorded = facts.Claims.MostRecorded<UpgradeRecord>(facts.Members);
         bool isDowngrade = recorded?.IsDowngrade ?? facts.Health.Any(health => health.DowngradeTarget is not null);
         Version? probableTarget = isDowngrade ? versions.Min() : versions.Max();
         string target = recorded?.Version ?? $"{probableTarget}";
@@ -111,7 +111,7 @@ internal static class UnfinishedFindings
         // A downgrade to an earlier patch release is not recorded as one, because it needs no -Downgrade.
         bool goesBack = isDowngrade || EtcdImage.VersionOf(target) < versions.Max();
         string evidence = goesBack ? "a downgrade is unfinished" : "an upgrade is unfinished";
-        if (recorded is not null && facts.DoubtAbout(recorded) is { } doubt)
+        if (recorded is not null && facts.Claims.DoubtAbout(recorded) is { } doubt)
         {
             evidence += $" ({doubt})";
         }
@@ -144,8 +144,8 @@ internal static class UnfinishedFindings
     private static List<Proposal> StepsForOtherRotation(ClusterFacts facts)
     {
         List<Proposal> steps = [];
-        RotationRecord? record = facts.MostRecorded<RotationRecord>(facts.Members);
-        if (record is not null && facts.DoubtAbout(record) is not null)
+        RotationRecord? record = facts.Claims.MostRecorded<RotationRecord>(facts.Members);
+        if (record is not null && facts.Claims.DoubtAbout(record) is not null)
         {
             IEnumerable<HostFacts> withRecord = facts.Members.Where(host => host.Recorded(OperationKind.CaRotation) == record);
             steps.AddRange(withRecord.Select(host => Proposals.FindCause(host.Member)));
@@ -182,7 +182,7 @@ internal static class UnfinishedFindings
     // A record supplies the addresses, names and versions in a command. Unless most hosts have it, it only raises a question.
     private static Proposal IfStarted(ClusterFacts facts, Proposal finish, OperationRecord? record)
     {
-        if (record is null || facts.DoubtAbout(record) is not { } doubt)
+        if (record is null || facts.Claims.DoubtAbout(record) is not { } doubt)
         {
             return finish;
         }

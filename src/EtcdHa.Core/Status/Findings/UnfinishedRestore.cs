@@ -104,7 +104,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
             return null;
         }
 
-        EtcdMember[] ready = [.. stopped.Where(host => facts.RoleOf(host) == HostRole.Member).Select(host => host.Member)];
+        EtcdMember[] ready = [.. stopped.Where(host => facts.Roles.Of(host) == HostRole.Member).Select(host => host.Member)];
         Proposal start = Proposals.Shell(Effect.StartsControlPlane, "Start the control plane.", ready, StartControlPlane);
         if (ready.Length == 0 || !facts.HasQuorum)
         {
@@ -119,7 +119,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
 
     private bool IsRestored(HostFacts host) => host.IsRestoredBy(_record);
 
-    private bool LacksManifest(HostFacts host) => facts.RoleOf(host) == HostRole.Member && !host.IsInstalled;
+    private bool LacksManifest(HostFacts host) => facts.Roles.Of(host) == HostRole.Member && !host.IsInstalled;
 
     // The ID of the restored cluster depends on its members and their addresses.
     private bool CreatesClusterOf(IReadOnlyList<EtcdMember> members) => _record.ClusterId
@@ -374,7 +374,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         HostFacts[] hosts =
         [
             .. facts.OwnHosts.Where(host => host.Restore is not null || host.IsControlPlaneStopped)
-                .Where(host => facts.RoleOf(host) != HostRole.Leftover),
+                .Where(host => facts.Roles.Of(host) != HostRole.Leftover),
         ];
         if (!hosts.Any(host => host.Restore is not null))
         {

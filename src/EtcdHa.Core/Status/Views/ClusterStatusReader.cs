@@ -132,13 +132,13 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         bool isRequested = options.Parts.HasFlag(FactParts.Drift);
         bool readsAll = isRequested || facts.IsDataInQuestion;
         facts = CopyReader.Listing(facts, files);
-        if (readsAll || facts.IsUnmarked)
+        if (readsAll || facts.Data.IsUnmarked)
         {
             facts = await FactLimits.OrAsync(CopyReader.WithDatabasesAsync(facts, hosts, IsWanted, cancellationToken), _ => facts);
         }
 
         facts = await new DamageCheck(facts, hosts).RunAsync(options.Limits.SlowMember, cancellationToken);
-        if (readsAll || facts.IsUnmarked || options.Backups is [])
+        if (readsAll || facts.Data.IsUnmarked || options.Backups is [])
         {
             Task<ClusterFacts> reading = Task.Run(() => CopyReader.WithFiles(facts, files, readsAll, cancellationToken), cancellationToken);
             facts = await FactLimits.OrAsync(reading, _ => facts);

@@ -46,7 +46,7 @@ internal static class StatusSummary
             (_, { IsRunning: false, DataIds: null }) when host!.Position?.Revision > KnownRevision.Empty => "down, no valid WAL",
             (_, { IsRunning: false, DataIds: null }) when member!.UnknownSettings is null => "down, no data found",
             (_, { IsRunning: false }) => "down",
-            (_, not null) when facts!.RoleOf(host!) == HostRole.Leftover => "running with another cluster ID",
+            (_, not null) when facts!.Roles.Of(host!) == HostRole.Leftover => "running with another cluster ID",
             ({ IsLearner: true, Health.MemberId: not null }, _) => "not promoted",
             ({ Health: { MemberId: not null, LeaderId: null } }, _) => "running, no leader",
             ({ Health.MemberId: not null }, _) => "running, unhealthy",

@@ -4,6 +4,7 @@ using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Views;
 
@@ -123,7 +124,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
         {
             EtcdDataCopyRelation.History => "this cluster",
             EtcdDataCopyRelation.RolledBack => "discarded by a restore",
-            EtcdDataCopyRelation.AfterBreak when _facts?.IsSplit == true => "diverged from this cluster",
+            EtcdDataCopyRelation.AfterBreak when _facts?.Membership.IsSplit == true => "diverged from this cluster",
             EtcdDataCopyRelation.AfterBreak => "from after the loss",
             EtcdDataCopyRelation.OtherTimeline => "from another restore",
             EtcdDataCopyRelation.OtherCluster => "another cluster",

@@ -25,7 +25,7 @@ public sealed partial class SafetyRulesTests
         HostFacts host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = [new(new(id), uid, 5)] };
         host = hasSameCa ? host : WithCa(WithLeaf(host, Make.Now.AddHours(1)), OtherCa());
 
-        Assert.Equal(expected, $"{Facts(Prod, host).RoleOf(host)}");
+        Assert.Equal(expected, $"{Facts(Prod, host).Roles.Of(host)}");
     }
 
     [Fact]
@@ -42,8 +42,8 @@ public sealed partial class SafetyRulesTests
         HostFacts missed = WithCa(WithLeaf(Host(Prod, 0, clusterId: 0xB), Make.Now.AddHours(1)), OtherCa());
         HostFacts restored = Host(Prod, 1) with { Records = [new(new("b"), OwnUid, 0), new(new("c"), OwnUid, 9)] };
 
-        Assert.Equal(HostRole.Leftover, Facts(Prod, missed, restored).RoleOf(missed));
-        Assert.Equal(HostRole.Foreign, Facts(Prod, missed with { Records = [new(new("b"), OtherUid, 1)] }, restored).RoleOf(
+        Assert.Equal(HostRole.Leftover, Facts(Prod, missed, restored).Roles.Of(missed));
+        Assert.Equal(HostRole.Foreign, Facts(Prod, missed with { Records = [new(new("b"), OtherUid, 1)] }, restored).Roles.Of(
             missed with { Records = [new(new("b"), OtherUid, 1)] }));
     }
 
@@ -52,7 +52,7 @@ public sealed partial class SafetyRulesTests
     {
         HostFacts missed = Host(Prod, 0) with { Records = [new(new("c"), OtherUid, 9)] };
 
-        Assert.Equal(HostRole.Member, Facts(Prod, missed, Host(Prod, 1) with { Records = [new(new("c"), OwnUid, 2)] }).RoleOf(missed));
+        Assert.Equal(HostRole.Member, Facts(Prod, missed, Host(Prod, 1) with { Records = [new(new("c"), OwnUid, 2)] }).Roles.Of(missed));
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed partial class SafetyRulesTests
     {
         HostFacts reused = Foreign(0) with { Records = [new(new("c"), OwnUid, 9)] };
 
-        Assert.Equal(HostRole.Foreign, Facts(Prod, reused).RoleOf(reused));
+        Assert.Equal(HostRole.Foreign, Facts(Prod, reused).Roles.Of(reused));
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed partial class SafetyRulesTests
             Records = [new(new("b"), uid, 9)],
         };
 
-        Assert.Equal(expected, $"{Facts(Prod, wiped).RoleOf(wiped)}");
+        Assert.Equal(expected, $"{Facts(Prod, wiped).Roles.Of(wiped)}");
     }
 
     [Fact]
@@ -221,8 +221,8 @@ public sealed partial class SafetyRulesTests
         HostFacts wiped = WithLeaf(Host(Prod with { InitialClusterToken = "other" }, 0, clusterId: null), Make.Now.AddHours(1));
         HostFacts recorded = wiped with { Records = [new(new("b"), OtherUid, 9)] };
 
-        Assert.Equal(HostRole.Empty, Facts(Prod, wiped).RoleOf(wiped));
-        Assert.Equal(HostRole.Empty, Facts(Three, recorded).RoleOf(recorded));
+        Assert.Equal(HostRole.Empty, Facts(Prod, wiped).Roles.Of(wiped));
+        Assert.Equal(HostRole.Empty, Facts(Three, recorded).Roles.Of(recorded));
     }
 
     // Each host is the cluster ID of its data. The topology's is c.
@@ -235,7 +235,7 @@ public sealed partial class SafetyRulesTests
     {
         HostFacts[] hosts = [.. ids.Split(' ').Select((id, i) => Host(Prod, i, Convert.ToUInt64(id, 16)))];
 
-        Assert.Equal(expected, Facts(Prod, hosts).HostsWithOwnCluster.Count);
+        Assert.Equal(expected, Facts(Prod, hosts).Roles.WithOwnCluster.Count);
     }
 
     [Fact]

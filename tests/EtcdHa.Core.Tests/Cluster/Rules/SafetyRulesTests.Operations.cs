@@ -95,7 +95,7 @@ public sealed partial class SafetyRulesTests
         AssertRefuses(HostIdentityRule.Refusal, With(Facts(Three), swapped), Mismatch, AllBut());
         AssertAllows(HostIdentityRule.Refusal, With(Healthy(), Uninstalled(leftover)));
         AssertAllows(HostIdentityRule.Refusal, With(Healthy(), replaced));
-        Assert.Equal([replaced], With(Healthy(), replaced).WithoutData);
+        Assert.Equal([replaced], With(Healthy(), replaced).Roles.WithoutData);
         Assert.Null(HostIdentityRule.ForeignHostRefusal(Healthy(), leftover));
     }
 
@@ -117,16 +117,16 @@ public sealed partial class SafetyRulesTests
         EtcdTopology first = Three with { ClusterId = null };
         ClusterFacts unbuilt = Facts(first, Empty(first, 0));
 
-        Assert.Equal(HostRole.Leftover, facts.RoleOf(Host(Three, 2, clusterId: 0xB)));
-        Assert.Equal(HostRole.Leftover, facts.RoleOf(renewed with { Records = [new(new("c"), OwnUid, 1)] }));
-        Assert.Equal(HostRole.Foreign, facts.RoleOf(renewed));
-        Assert.Equal(HostRole.Foreign, facts.RoleOf(WithCa(renewed with { Records = [new(new("c"), OwnUid, 1)] }, OtherCa())));
-        Assert.Equal(HostRole.Foreign, facts.RoleOf(Uninstalled(renewed)));
-        Assert.Equal(HostRole.Foreign, facts.RoleOf(WithoutCertificates(renewed)));
-        Assert.Equal(HostRole.Foreign, facts.RoleOf(Stopped(WithoutCertificates(renewed))));
-        Assert.Equal(HostRole.Leftover, facts.RoleOf(Uninstalled(WithoutCertificates(renewed))));
-        Assert.Equal(HostRole.Leftover, unbuilt.RoleOf(Uninstalled(renewed)));
-        Assert.Equal(HostRole.Foreign, unbuilt.RoleOf(renewed));
+        Assert.Equal(HostRole.Leftover, facts.Roles.Of(Host(Three, 2, clusterId: 0xB)));
+        Assert.Equal(HostRole.Leftover, facts.Roles.Of(renewed with { Records = [new(new("c"), OwnUid, 1)] }));
+        Assert.Equal(HostRole.Foreign, facts.Roles.Of(renewed));
+        Assert.Equal(HostRole.Foreign, facts.Roles.Of(WithCa(renewed with { Records = [new(new("c"), OwnUid, 1)] }, OtherCa())));
+        Assert.Equal(HostRole.Foreign, facts.Roles.Of(Uninstalled(renewed)));
+        Assert.Equal(HostRole.Foreign, facts.Roles.Of(WithoutCertificates(renewed)));
+        Assert.Equal(HostRole.Foreign, facts.Roles.Of(Stopped(WithoutCertificates(renewed))));
+        Assert.Equal(HostRole.Leftover, facts.Roles.Of(Uninstalled(WithoutCertificates(renewed))));
+        Assert.Equal(HostRole.Leftover, unbuilt.Roles.Of(Uninstalled(renewed)));
+        Assert.Equal(HostRole.Foreign, unbuilt.Roles.Of(renewed));
     }
 
     [Fact]
@@ -136,13 +136,13 @@ public sealed partial class SafetyRulesTests
         ClusterFacts facts = Healthy();
         ClusterFacts withoutToken = facts with { Topology = Three with { InitialClusterTokenGenerated = true }, Staged = new("/staging") };
 
-        Assert.Equal(HostRole.Foreign, facts.RoleOf(WithoutCertificates(other)));
-        Assert.Equal(HostRole.Empty, withoutToken.RoleOf(WithoutCertificates(other)));
-        Assert.Equal(HostRole.Empty, facts.RoleOf(WithCa(other, OtherCa())));
-        Assert.Equal(HostRole.Empty, facts.RoleOf(WithLeaf(other, Make.Now.AddHours(1))));
-        Assert.Equal(HostRole.Empty, facts.RoleOf(WithoutCertificates(Host(Three, 2, clusterId: null))));
-        Assert.Equal(HostRole.Unknown, facts.RoleOf(Host(Three with { DataDir = "/data" }, 2, clusterId: null)));
-        Assert.Equal(HostRole.Unknown, facts.RoleOf(Host(Three with { ExtraArgs = [new("wal-dir", "/wal")] }, 2, clusterId: null)));
+        Assert.Equal(HostRole.Foreign, facts.Roles.Of(WithoutCertificates(other)));
+        Assert.Equal(HostRole.Empty, withoutToken.Roles.Of(WithoutCertificates(other)));
+        Assert.Equal(HostRole.Empty, facts.Roles.Of(WithCa(other, OtherCa())));
+        Assert.Equal(HostRole.Empty, facts.Roles.Of(WithLeaf(other, Make.Now.AddHours(1))));
+        Assert.Equal(HostRole.Empty, facts.Roles.Of(WithoutCertificates(Host(Three, 2, clusterId: null))));
+        Assert.Equal(HostRole.Unknown, facts.Roles.Of(Host(Three with { DataDir = "/data" }, 2, clusterId: null)));
+        Assert.Equal(HostRole.Unknown, facts.Roles.Of(Host(Three with { ExtraArgs = [new("wal-dir", "/wal")] }, 2, clusterId: null)));
     }
 
     [Theory]
@@ -158,7 +158,7 @@ public sealed partial class SafetyRulesTests
             Staged = new("/staging") { Topology = isStaged ? Three : null },
         };
 
-        Assert.Equal(expected, facts.IsTokenKnown);
+        Assert.Equal(expected, facts.Roles.IsTokenKnown);
     }
 
     [Fact]

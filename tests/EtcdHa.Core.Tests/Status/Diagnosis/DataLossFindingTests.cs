@@ -230,7 +230,7 @@ public sealed class DataLossFindingTests
             Snapshots = [],
             Staged = facts.Staged with { Path = staging.Path, Record = null },
         };
-        Assert.NotNull(facts.Break);
+        Assert.NotNull(facts.Data.Break);
 
         ClusterRecorder.StageBreak(facts);
 

@@ -80,7 +80,7 @@ public sealed class DisputedDataTests
         UidKey ofOthers = new(ModelFacts.Uid, 600) { CreateRevision = createRevision, HashAtCreation = hash };
         facts = facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, key => key.Key.Name == "infra0" ? ofOld : ofOthers) };
 
-        Assert.Equal(isDisputed, facts.HasDisputedData(facts.Topology.Members[0]));
+        Assert.Equal(isDisputed, facts.Data.HasDisputedData(facts.Topology.Members[0]));
     }
 
     [Fact]

@@ -3,7 +3,6 @@ using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Status.Views;
-using EtcdHa.Core.Tests.Status;
 using static EtcdHa.EtcdActionCondition;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
@@ -130,7 +129,7 @@ public sealed class GuessedMemberListTests
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
-        Assert.Null(facts.Break);
+        Assert.Null(facts.Data.Break);
         Assert.Contains(status.Findings, finding => finding.Id == EtcdFindingId.ClusterDataLost);
         EtcdAction restore = Assert.Single(status.NextSteps, step => step.Cmdlet == "Restore-EtcdCluster");
         Wording.Mentions(restore.Command, "<snapshot>", "-Rollback");

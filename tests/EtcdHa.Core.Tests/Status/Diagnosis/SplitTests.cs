@@ -56,7 +56,7 @@ public sealed class SplitTests
     {
         var etcd = new FakeHealth { EditRow = row => row with { ClusterId = Topology.ClusterId, LeaderId = row.MemberId } };
 
-        Assert.False((await ObserveAsync(etcd)).IsSplit);
+        Assert.False((await ObserveAsync(etcd)).Membership.IsSplit);
     }
 
     [Fact]

@@ -46,6 +46,6 @@ internal static class StatusRules
         string[] started = [.. now.Where(step => step.Kind == EtcdActionKind.Start).SelectMany(step => step.Members)];
         Assert.True(started.Length == 0 || now.All(step => step.Kind != EtcdActionKind.Stop), "a member starts before another has stopped");
         Assert.False(
-            facts.Topology.Members.Any(m => started.Contains(m.Name) && facts.KeepsLostData(m)), "a start would mix two histories");
+            facts.Topology.Members.Any(m => started.Contains(m.Name) && facts.Data.KeepsLostData(m)), "a start would mix two histories");
     }
 }

@@ -121,11 +121,11 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
 
     private string Etcdctl(EtcdMember member) => ShellSteps.Etcdctl(Topology, member);
 
-    private string IdOf(EtcdMember member) => facts.EntryAt(member)?.Id ?? facts.HostOf(member)?.MemberId ?? "<member ID>";
+    private string IdOf(EtcdMember member) => facts.Membership.EntryAt(member)?.Id ?? facts.HostOf(member)?.MemberId ?? "<member ID>";
 
     private string[] MoveDataAside(EtcdMember member) => [Systemctl("stop", member), .. RenameData(PathsOf(member)).Select(Shell)];
 
-    private string PeerUrlsOf(EtcdMember member) => string.Join(',', facts.PeerUrlsOf(Topology, member));
+    private string PeerUrlsOf(EtcdMember member) => string.Join(',', facts.Membership.PeerUrlsOf(Topology, member));
 
     private Message OnEach(IEnumerable<EtcdMember> members, string verb) => Message.Join(
         from member in members
