@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Locks;
@@ -26,11 +27,7 @@ internal sealed class ClusterGuard(
     private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<string, EtcdHostException> _foreign = new(StringComparer.Ordinal);
-    private readonly ClusterFactsReader _reader = new(topology, stagingPath, hosts, etcd, clock)
-    {
-        Request = request,
-        ThrottleLimit = throttleLimit,
-    };
+    private readonly FactCollector _collector = new(topology, stagingPath, hosts, etcd, OptionsFor(request, throttleLimit), clock);
 
     private long _inspectedAt;
     private bool _hasLocked;
@@ -82,7 +79,7 @@ internal sealed class ClusterGuard(
     {
         if (request.Needs != FactParts.None)
         {
-            Facts = await _reader.RequeryAsync(Facts, request.Needs, cancellationToken);
+            Facts = await _collector.RequeryAsync(Facts, request.Needs, cancellationToken);
 
             // A host whose first login failed must still be locked and inspected if it answers later.
             hosts.Forget();
@@ -162,6 +159,13 @@ internal sealed class ClusterGuard(
         }
     }
 
+    private static CollectorOptions OptionsFor(ChangeRequest request, int throttleLimit) => new(throttleLimit)
+    {
+        NeedsHost = request.NeedsHost,
+        ComparesVersions = true,
+        Renamed = (request as ChangeMemberRequest)?.Member,
+    };
+
     // What a minority of the hosts says is a claim, and a member's name alone does not show that its host is ours.
     private bool IsIdentityConfirmed()
     {
@@ -209,28 +213,28 @@ internal sealed class ClusterGuard(
         EtcdTopology resolved = request.Operation == ClusterOperation.Restore
             ? TopologyResolver.ResolveForRestoreGuard(topology, stagingPath)
             : TopologyResolver.ResolveLeniently(topology, stagingPath);
-        FactParts parts = request.RollsBack ? FactParts.Hosts | FactParts.UidKeys : FactParts.Hosts;
-        Facts = await _reader.ReadAsync(resolved, members, parts, cancellationToken);
+        FactParts parts = request.PartsFor(topology);
+        Facts = await _collector.ReadAsync(resolved, members, parts, cancellationToken);
 
         // An interrupted command can leave a member between its old and its new pod. The next run must not take it for a failed one.
         Poll poll = new(clock, RestartTimeout, RestartPause);
         while (await IsAnyRestartingAsync(cancellationToken) && await poll.NextAsync(cancellationToken))
         {
-            Facts = await _reader.ReadAsync(resolved, members, parts, cancellationToken);
+            Facts = await _collector.ReadAsync(resolved, members, parts, cancellationToken);
         }
 
         // A new cluster can reach its first quorum during the inspection. Its members would then appear to have lost their data.
         bool mayHaveJustFormed = Facts.Topology.ClusterId is null && Facts.IsBootstrapped && Facts.Roles.WithoutData.Any();
         if (mayHaveJustFormed && SafetyRules.Refusal(Facts, request) is not null)
         {
-            Facts = await _reader.ReadAsync(resolved, members, parts, cancellationToken);
+            Facts = await _collector.ReadAsync(resolved, members, parts, cancellationToken);
         }
 
         // Only its database shows whether an unhealthy member has data that the others have lost.
         bool hasUnhealthyTarget = Facts.Members.Any(host => request.IsTarget(host.Member) && !Facts.IsHealthy(host.Member));
         if (request.StartsMembers && Facts.HasQuorum && hasUnhealthyTarget)
         {
-            Facts = await _reader.RequeryAsync(Facts, FactParts.UidKeys | FactParts.Faults, cancellationToken);
+            Facts = await _collector.RequeryAsync(Facts, FactParts.UidKeys | FactParts.Faults, cancellationToken);
         }
 
         _inspectedAt = clock.GetTimestamp();

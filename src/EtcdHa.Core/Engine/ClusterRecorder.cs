@@ -190,7 +190,8 @@ internal static class ClusterRecorder
     {
         bool isUnsettled = facts.ListVerdict.Is(MemberListDoubt.Disputed) || facts.Topology.MemberListGuessed
             || UnfinishedRule.IsRestoring(facts);
-        if (facts is not { Data.Break: { } found, Identity.Uid: { } uid } || isUnsettled || found.Timeline.Is(facts.Staged.Record?.Timeline))
+        if (facts is not { Data.Break: { } found, Identity.Uid: { } uid } || isUnsettled
+            || found.Timeline.Is(facts.Staged.Record?.Timeline))
         {
             return;
         }
@@ -200,7 +201,7 @@ internal static class ClusterRecorder
             return;
         }
 
-        bool hasKey = facts.UidKeys.Values.All(facts.History.HasOwnUid);
+        bool hasKey = facts.Data.Keys.Values.All(facts.History.HasOwnUid);
         ClusterRecord record = new(found.Timeline, uid, found.Revision) { HasUidKey = hasKey };
         StageIfWritable(() => Stage(new(facts.Staged.Path), record));
 

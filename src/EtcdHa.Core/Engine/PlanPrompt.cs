@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Rules;
 
 namespace EtcdHa.Core.Engine;
 

@@ -18,6 +18,12 @@ namespace EtcdHa.Core.Engine;
 internal sealed class UnreachableProbe(
     EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient etcd, IReadOnlyList<EtcdMember> reachable, TimeSpan timeout)
 {
+    /// <summary>Reads the ID from the member list, which needs neither a quorum nor a role.</summary>
+    public static EtcdCall<string> ReadClusterId(TimeSpan timeout) => new(
+        EtcdError.EtcdMemberListFailed, "member list", timeout,
+        async (connection, limit)
+            => EtcdIds.Hex((await connection.Cluster.MemberListAsync(new(), cancellationToken: limit)).Header.ClusterId));
+
     /// <summary>Only the client port shows the cluster ID, but only the peer port must be open between the members.</summary>
     /// <param name="clusterIds">The IDs that count as this cluster.</param>
     public async Task<UnreachableState> ObserveAsync(
@@ -74,7 +80,7 @@ internal sealed class UnreachableProbe(
 
         try
         {
-            return await etcd.CallFromAsync(topology, from, member, LostHostProbe.ReadClusterId(timeout), cancellationToken);
+            return await etcd.CallFromAsync(topology, from, member, ReadClusterId(timeout), cancellationToken);
         }
         catch (EtcdClusterException e) when (e.InnerException is EtcdConnectionException { IsSilent: true })
         {

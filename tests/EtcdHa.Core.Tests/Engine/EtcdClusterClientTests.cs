@@ -25,7 +25,7 @@ public sealed class EtcdClusterClientTests
         await using EtcdClusterClient etcd = new(probe, hosts: null, files["staging"], timeout) { RequestTimeout = HangGuard.Never };
 
         Task<string> call =
-            etcd.CallFromAsync(topology, topology.Members[0], topology.Members[1], LostHostProbe.ReadClusterId(timeout), token);
+            etcd.CallFromAsync(topology, topology.Members[0], topology.Members[1], UnreachableProbe.ReadClusterId(timeout), token);
 
         Assert.Contains("no answer within 0.05 s", (await Assert.ThrowsAsync<EtcdClusterException>(call.Guarded)).Message);
     }

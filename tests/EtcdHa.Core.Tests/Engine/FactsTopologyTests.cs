@@ -1,8 +1,10 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Status.Collect;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Host;
@@ -81,7 +83,7 @@ public sealed class FactsTopologyTests : IAsyncDisposable
     {
         TopologyRecorder.WriteStaged(Staged, Staging);
 
-        ClusterFacts facts = await StatusOfAsync(Samples.Guide() with { InitialClusterToken = token, ClusterId = id });
+        StatusFacts facts = await StatusOfAsync(Samples.Guide() with { InitialClusterToken = token, ClusterId = id });
 
         Assert.Equal(error, facts.StagingError?.ErrorId);
         Assert.Equal((token, seenId, Uid), IdentityOf(facts.Topology));
@@ -93,7 +95,7 @@ public sealed class FactsTopologyTests : IAsyncDisposable
     {
         TopologyRecorder.WriteStaged(Staged, Staging);
 
-        ClusterFacts facts = await StatusOfAsync(Given);
+        StatusFacts facts = await StatusOfAsync(Given);
 
         Assert.Null(facts.StagingError);
         Assert.True(TopologyComparison.AreEqual(Staged, facts.Topology));
@@ -105,11 +107,11 @@ public sealed class FactsTopologyTests : IAsyncDisposable
 
     private ClusterGuard GuardOf(ChangeRequest request) => new(Given, Staging, request, _hosts, new FakeHealth(), 3, _clock);
 
-    private Task<ClusterFacts> StatusOfAsync(EtcdTopology topology)
+    private Task<StatusFacts> StatusOfAsync(EtcdTopology topology)
     {
         var reader = new ClusterStatusReader(
             NoHost, new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)),
-            new() { IsThroughSsh = true, Parts = FactParts.Hosts, Limits = FactLimits.Within(HangGuard.Limit) }, TimeProvider.System);
+            new() { IsThroughSsh = true, Depth = StatusDepth.Members, Limits = FactLimits.Within(HangGuard.Limit) }, TimeProvider.System);
         return reader.ReadFactsAsync(topology, Staging, Token);
     }
 }

@@ -2,7 +2,9 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Host.Sessions;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Tests.Cluster.Etcd;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Host;
@@ -68,12 +70,9 @@ public sealed class OutageWaitsTests : IAsyncLifetime
     public async Task The_members_are_queried_while_the_login_to_a_dead_host_still_waits()
     {
         using var files = new TemporaryFolder();
-        var reader = new ClusterFactsReader(Topology, files["staging"], _hosts, Etcd, TimeProvider.System)
-        {
-            Request = new RestoreRequest([Survivor]),
-        };
+        var reader = new FactCollector(Topology, files["staging"], _hosts, Etcd, new(Topology.Members.Count), TimeProvider.System);
 
-        Task<ClusterFacts> reading = reader.ReadAsync(Topology, Topology.Members, FactParts.Hosts, Token);
+        Task<ClusterFacts> reading = reader.ReadAsync(Topology, Topology.Members, new RestoreRequest([Survivor]).PartsFor(Topology), Token);
         await HangGuard.UntilAsync(() => Etcd.QueryCount > 0 && _tunnels > 0 && _peerTunnels > 0);
         _deadLogin.SetException(new EtcdSshException(EtcdError.SshNoAnswer, Lost, 10));
 
@@ -86,14 +85,14 @@ public sealed class OutageWaitsTests : IAsyncLifetime
         using var files = new TemporaryFolder();
         await using ClusterHosts hosts = new(new Connector(this), TargetOf);
         FakeHealth etcd = Etcd with { IsHealthy = (_, _) => false, Answers = member => member == Survivor };
-        var reader = new ClusterFactsReader(Topology, files["staging"], hosts, etcd, TimeProvider.System);
+        var reader = new FactCollector(Topology, files["staging"], hosts, etcd, new(Topology.Members.Count), TimeProvider.System);
 
         Task<ClusterFacts> reading =
-            reader.ReadAsync(Topology, Topology.Members, FactParts.Hosts | FactParts.Quorum | FactParts.Peers, Token);
+            reader.ReadAsync(Topology, Topology.Members, FactParts.Hosts | FactParts.Quorum | FactParts.Unreachable, Token);
         await HangGuard.UntilAsync(() => _tunnels > 0 && _peerTunnels > 0);
         _deadLogin.SetException(new EtcdSshException(EtcdError.SshNoAnswer, Lost, 10));
 
-        Assert.Equal(UnreachableState.Gone, (await reading.Guarded()).UnreachableStates[Lost.Name]);
+        Assert.Equal(UnreachableState.Gone, (await reading.Guarded()).UnreachableStates.OrNull![Lost.Name]);
         Assert.Equal(1, _tunnels);
     }
 

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.ControlPlane;
@@ -7,7 +6,9 @@ using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Tests.Configuration.Topology;
+using EtcdHa.Core.Tests.Status.Diagnosis;
 
 namespace EtcdHa.Core.Tests.Host;
 
@@ -110,6 +111,6 @@ public sealed class FailedReadTests
         Assert.True(File.Exists(host["/var/lib/etcd/restore/snapshot.db"]));
     }
 
-    private static Task<HostFacts> InspectAsync(TestHost host)
-        => host.Session.QueryAsync(HostFacts.Query(Samples.Guide(), Samples.Guide().Members[0]), Token);
+    private static Task<ExaminedHost> InspectAsync(TestHost host)
+        => host.Session.QueryAsync(HostEdits.StatusQuery(Samples.Guide(), Samples.Guide().Members[0]), Token);
 }

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Text;
-using EtcdHa.Core.Cluster.Facts;
-using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
+using EtcdHa.Core.Status.Collect;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Cluster.Etcd;
 using EtcdHa.Core.Tests.Engine;
@@ -87,7 +87,13 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         using var shared = new SshConnectionPool(keepsIdle: false);
         var reader = new ClusterStatusReader(
             shared.CreateConnector(_ => connector), Targets,
-            new() { IsThroughSsh = true, Parts = WithoutHosts, Limits = FactLimits.Within(TimeSpan.FromSeconds(80)) },
+            new()
+            {
+                IsThroughSsh = true,
+                Depth = StatusDepth.Status,
+                SkipsHosts = true,
+                Limits = FactLimits.Within(TimeSpan.FromSeconds(80)),
+            },
             TimeProvider.System);
 
         EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
@@ -117,20 +123,18 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         EtcdSshException timeout = new(EtcdError.SshConnectTimeout, "fake", 5) { IsProxySilent = isProxySilent };
         var reader = new ClusterStatusReader(
             new FakeSshConnector(_ => throw timeout), Targets,
-            new() { Parts = FactParts.Status, Limits = FactLimits.Within(HangGuard.Limit) }, TimeProvider.System);
+            new() { Depth = StatusDepth.Status, Limits = FactLimits.Within(HangGuard.Limit) }, TimeProvider.System);
 
         EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
 
         Assert.Equal(isProxySilent, status.Findings.Any(finding => $"{finding}".Contains("may be up", StringComparison.Ordinal)));
     }
 
-    private static FactParts WithoutHosts => FactParts.Status & ~FactParts.OverSsh;
-
     private static SshTargetResolver Targets => new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
 
     private static ClusterStatusReader Reader(TimeSpan timeout) => new(
         new FakeSshConnector(_ => throw new EtcdSshException(EtcdError.SshConnectionLost, "fake")), Targets,
-        new() { Parts = WithoutHosts, Limits = FactLimits.Within(timeout) }, TimeProvider.System);
+        new() { Depth = StatusDepth.Status, SkipsHosts = true, Limits = FactLimits.Within(timeout) }, TimeProvider.System);
 
     private sealed class Host : ISshTransport
     {

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using static EtcdHa.EtcdClusterState;
 
@@ -231,7 +232,7 @@ public sealed class ClusterStatusTests
     [Fact]
     public void The_command_of_a_note_is_on_its_own_line()
     {
-        ClusterFacts facts = Facts(Quorum("SSS"));
+        StatusFacts facts = Facts(Quorum("SSS"));
         EtcdFinding finding = Of(Quorum("SNN")).Findings.First(found => found.Actions.Any(action => action.Command.Length > 0));
         string command = finding.Actions.First(action => action.Command.Length > 0).Command;
         EtcdFinding note = finding with
@@ -251,10 +252,10 @@ public sealed class ClusterStatusTests
     private static EtcdClusterStatus Of(EtcdQuorum quorum) => ClusterStatus.Of(Facts(quorum));
 
     // What Get-EtcdCluster -SkipHostCheck observes. The staging folder is the default one.
-    private static ClusterFacts Facts(EtcdQuorum quorum)
+    private static StatusFacts Facts(EtcdQuorum quorum)
     {
         StagedFacts staged = new(Path.GetFullPath("/prod/etcd-staging")) { Ca = new("", Now), HasCaKey = true };
-        ClusterFacts facts = new(quorum.Topology, staged, [], Now) { Parts = FactParts.Status & ~FactParts.OverSsh };
+        StatusFacts facts = new(quorum.Topology, staged, [], Now) { AreHostsSkipped = true };
         return facts.With(new() { Quorum = quorum, Hosts = new Dictionary<string, HostEtcd>() });
     }
 

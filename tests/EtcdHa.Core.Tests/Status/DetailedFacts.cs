@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.DesiredState;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Tests.Status.Diagnosis;
 
 namespace EtcdHa.Core.Tests.Status;
@@ -10,9 +11,9 @@ internal static class DetailedFacts
 {
     public static ModelCluster Model { get; } = new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy]);
 
-    public static ClusterFacts Healthy(ModelCluster? model = null)
+    public static StatusFacts Healthy(ModelCluster? model = null)
     {
-        ClusterFacts facts = ModelFacts.Of(model ?? Model);
+        StatusFacts facts = ModelFacts.Of(model ?? Model);
         return (facts with { Drift = Plan(facts) }).WithHosts(host => host with
         {
             OperatingSystem = "Debian GNU/Linux 13 (trixie)",
@@ -24,14 +25,13 @@ internal static class DetailedFacts
     }
 
     /// <summary>Neither a host nor a member has answered.</summary>
-    public static ClusterFacts Nothing()
+    public static StatusFacts Nothing()
     {
-        ClusterFacts healthy = Healthy();
-        ClusterFacts facts = new(healthy.Topology, healthy.Staged, [], healthy.Now)
+        StatusFacts healthy = Healthy();
+        StatusFacts facts = new(healthy.Topology, healthy.Staged, [], healthy.Now)
         {
             HostErrors = healthy.Topology.Members.ToDictionary(m => m.Name, _ => "no route"),
-            DriftError = "not all hosts could be inspected",
-            IsDriftSkipped = true,
+            Drift = new NotRequested("not all hosts could be inspected"),
         };
         return facts.With(ClusterView.NotQueried(facts.Topology, "no client certificate"));
     }
@@ -39,9 +39,9 @@ internal static class DetailedFacts
     /// <summary>
     /// Facts that give every section of the report rows. Every string that comes from a host or a file is the given text.
     /// </summary>
-    public static ClusterFacts Filled(string text)
+    public static StatusFacts Filled(string text)
     {
-        ClusterFacts facts = Healthy();
+        StatusFacts facts = Healthy();
         EtcdTopology topology = facts.Topology;
         EtcdCertificateStatus client = new()
         {
@@ -81,10 +81,10 @@ internal static class DetailedFacts
         });
     }
 
-    public static ClusterFacts WithHosts(this ClusterFacts facts, Func<HostFacts, HostFacts> change)
+    public static StatusFacts WithHosts(this StatusFacts facts, Func<ExaminedHost, ExaminedHost> change)
         => (facts with { Hosts = [.. facts.Hosts.Select(change)] }).With(facts.View);
 
-    public static EtcdBackup Backup(ClusterFacts facts, int hoursAgo) => new()
+    public static EtcdBackup Backup(StatusFacts facts, int hoursAgo) => new()
     {
         Path = $"/backups/prod-{hoursAgo}.db",
         Cluster = "prod",
@@ -94,7 +94,7 @@ internal static class DetailedFacts
         Snapshot = ModelFacts.Snapshot(facts.Topology, "", revision: 50),
     };
 
-    public static EtcdPlan Plan(ClusterFacts facts, params EtcdPlanStep[] steps) => new()
+    public static EtcdPlan Plan(StatusFacts facts, params EtcdPlanStep[] steps) => new()
     {
         Topology = facts.Topology,
         StagingPath = facts.Staged.Path,
@@ -105,7 +105,7 @@ internal static class DetailedFacts
     };
 
     /// <summary>A changed manifest whose diff has a password.</summary>
-    public static EtcdPlanStep Step(ClusterFacts facts, int member) => new()
+    public static EtcdPlanStep Step(StatusFacts facts, int member) => new()
     {
         Number = member + 1,
         Component = EtcdComponent.StaticPod,
@@ -122,7 +122,7 @@ internal static class DetailedFacts
         Reason = "content differs",
     };
 
-    public static EtcdFileCheck File(ClusterFacts facts, HostFacts host, string path, params string[] findings) => new()
+    public static EtcdFileCheck File(StatusFacts facts, ExaminedHost host, string path, params string[] findings) => new()
     {
         Topology = facts.Topology,
         Member = host.Member,

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Tests.Status;
 
 public sealed class DriftFindingTests
 {
-    private static readonly ClusterFacts Healthy = DetailedFacts.Healthy();
+    private static readonly StatusFacts Healthy = DetailedFacts.Healthy();
 
     [Fact]
     public void Hosts_that_match_the_topology_have_no_problem() => Assert.Empty(Problems(Healthy));
@@ -29,7 +29,7 @@ public sealed class DriftFindingTests
     [Fact]
     public void A_newer_image_or_a_copy_command_on_one_host_is_a_finding_that_recommends_no_refresh()
     {
-        ClusterFacts facts = OnLast(ModelFacts.Of(DetailedFacts.Model), host => host with
+        StatusFacts facts = OnLast(ModelFacts.Of(DetailedFacts.Model), host => host with
         {
             Etcd = host.Etcd with { Manifest = host.Etcd.Manifest!.Replace("etcd:3.5.16-0", "etcd:3.5.99-0", StringComparison.Ordinal) },
             AppliedSettings = new(HasCaKey: false, new() { Copy = new() { Command = "id" } }),
@@ -47,7 +47,7 @@ public sealed class DriftFindingTests
     [InlineData(nameof(Unfinished.CaRotationElsewhere))]
     public void An_unfinished_operation_explains_differences(string operation)
     {
-        ClusterFacts facts = DetailedFacts.Healthy(DetailedFacts.Model with { Unfinished = Enum.Parse<Unfinished>(operation) });
+        StatusFacts facts = DetailedFacts.Healthy(DetailedFacts.Model with { Unfinished = Enum.Parse<Unfinished>(operation) });
 
         Assert.DoesNotContain(Problems(WithOtherCa(WithOtherImage(facts))), f => f.Id is ImageDiffers or HostsDiffer);
     }
@@ -72,7 +72,7 @@ public sealed class DriftFindingTests
     [Fact]
     public void An_invalid_file_and_pending_changes_recommend_an_installation()
     {
-        ClusterFacts facts = OnLast(
+        StatusFacts facts = OnLast(
             Healthy with { Drift = DetailedFacts.Plan(Healthy, DetailedFacts.Step(Healthy, 2)) },
             host => host with { FileChecks = [DetailedFacts.File(Healthy, host, MemberItems.ManifestPath, "content differs")] });
 
@@ -97,10 +97,10 @@ public sealed class DriftFindingTests
     public void The_member_list_shows_alarms_and_inconsistent_data()
     {
         EtcdQuorumMember[] members = [.. Healthy.Quorum.Members.Select(m => m with { Health = m.Health! with { Alarms = ["CORRUPT"] } })];
-        ClusterFacts facts = Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Members = members } }) with
+        StatusFacts facts = Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Members = members } }) with
         {
-            Comparison =
-                [.. Healthy.Comparison.Select(row => row.Name == "infra2" ? row with { State = EtcdDataState.Inconsistent } : row)],
+            Comparison = Healthy.Data.Compared
+                .Select(row => row.Name == "infra2" ? row with { State = EtcdDataState.Inconsistent } : row).ToList(),
         };
 
         IReadOnlyList<EtcdMemberStatus> rows = MemberStatuses.ListAll(facts);
@@ -132,19 +132,19 @@ public sealed class DriftFindingTests
 
     [Fact]
     public void A_failed_search_for_pending_changes_is_a_problem()
-        => Assert.Equal(CheckFailed, Assert.Single(Problems(Healthy with { Drift = null, DriftError = "the timeout has expired" })).Id);
+        => Assert.Equal(CheckFailed, Assert.Single(Problems(Healthy with { Drift = new Failed("the timeout has expired") })).Id);
 
-    private static EtcdFinding[] Problems(ClusterFacts facts) => [.. ClusterDiagnosis.Diagnose(facts).Where(f => f.IsProblem)];
+    private static EtcdFinding[] Problems(StatusFacts facts) => [.. ClusterDiagnosis.Diagnose(facts).Where(f => f.IsProblem)];
 
-    private static ClusterFacts OnLast(ClusterFacts facts, Func<HostFacts, HostFacts> change)
+    private static StatusFacts OnLast(StatusFacts facts, Func<ExaminedHost, ExaminedHost> change)
         => facts.WithHosts(host => host.Member.Name == "infra2" ? change(host) : host);
 
-    private static ClusterFacts WithOtherImage(ClusterFacts facts) => OnLast(facts, host => host with
+    private static StatusFacts WithOtherImage(StatusFacts facts) => OnLast(facts, host => host with
     {
         Etcd = host.Etcd with { Manifest = host.Etcd.Manifest!.Replace("etcd:3.5.16-0", "etcd:3.5.16-1", StringComparison.Ordinal) },
     });
 
-    private static ClusterFacts WithOtherCa(ClusterFacts facts) => OnLast(facts, host => host with
+    private static StatusFacts WithOtherCa(StatusFacts facts) => OnLast(facts, host => host with
     {
         Certificates = host.Certificates.ToDictionary(
             file => file.Key,

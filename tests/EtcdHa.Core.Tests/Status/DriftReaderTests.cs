@@ -4,8 +4,10 @@ using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Status.Collect;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Status.Views.Html;
@@ -32,7 +34,7 @@ public sealed class DriftReaderTests
         string before = cluster.Host.Snapshot();
         int built = cluster.Host.Traffic.Count;
 
-        ClusterFacts facts = await ReadAsync(cluster);
+        StatusFacts facts = await ReadAsync(cluster);
 
         // Later round trips only find out why this member's etcd does not run.
         string batch = Encoding.UTF8.GetString(cluster.Host.Traffic.Skip(built).First().Result!.Output.Span);
@@ -43,9 +45,9 @@ public sealed class DriftReaderTests
         Assert.Equal(before, cluster.Host.Snapshot());
         Assert.Empty(cluster.Failures);
         Assert.Empty(DriftFindings.FindDrift(facts));
-        HostFacts host = Assert.Single(facts.Hosts);
+        ExaminedHost host = Assert.Single(facts.Hosts);
         Assert.All(host.FileChecks, f => Assert.True(f.Passed, f.ToString()));
-        Assert.Equal((0, null), (facts.Drift?.Steps.Count, facts.DriftError));
+        Assert.Equal((0, null), (facts.Drift.OrNull?.Steps.Count, facts.Drift.WhyUnknown));
         Assert.Equal(
             ["etcd/ca", "etcd/server", "etcd/peer", "etcd/healthcheck-client", "apiserver-etcd-client"],
             CertificatesSection.OnHosts(facts).Select(c => c.Name));
@@ -72,7 +74,7 @@ public sealed class DriftReaderTests
         await using TestCluster cluster = await BuiltAsync();
         int built = cluster.Host.Traffic.Count;
 
-        ClusterFacts facts = await ReadAsync(cluster);
+        StatusFacts facts = await ReadAsync(cluster);
 
         string[] keys = [.. Directory.EnumerateFiles(cluster.StagingPath, "*.key", SearchOption.AllDirectories)];
         string seen = StatusReport.For(EtcdStatusFormat.Json, [ClusterStatus.Of(facts)]).Text + Html(facts)
@@ -95,12 +97,12 @@ public sealed class DriftReaderTests
         cluster.Host.Write(DropIn, "[Service]\n", "600");
         cluster.Host.Unit(active: "failed", sub: "failed");
 
-        ClusterFacts facts = await ReadAsync(cluster);
+        StatusFacts facts = await ReadAsync(cluster);
 
         Wording.Approve(Row(facts, MemberItems.ManifestPath).Findings);
         Wording.Approve(Row(facts, DropIn).Findings);
         Assert.False(Row(facts, MemberItems.KubeletUnit).Passed);
-        Assert.Equal(3, facts.Drift?.Steps.Count);
+        Assert.Equal(3, facts.Drift.OrNull?.Steps.Count);
         Assert.Contains(DriftFindings.FindDrift(facts with { HasCommittedData = true }), f => f.Id == EtcdFindingId.ChangesPending);
         Assert.Equal("registry.example/etcd:1", facts.Hosts[0].Image);
         Assert.NotNull(facts.Hosts[0].ImageDigest);
@@ -112,11 +114,11 @@ public sealed class DriftReaderTests
         await using TestCluster cluster = await BuiltAsync();
         Directory.Delete(cluster.StagingPath, recursive: true);
 
-        ClusterFacts facts = await ReadAsync(cluster);
+        StatusFacts facts = await ReadAsync(cluster);
 
         Assert.All(facts.Hosts[0].FileChecks, f => Assert.True(f.Passed, f.ToString()));
         Assert.Null(facts.Drift);
-        Wording.Approve(facts.DriftError);
+        Wording.Approve(facts.Drift.WhyUnknown);
     }
 
     [Fact]
@@ -126,15 +128,15 @@ public sealed class DriftReaderTests
         cluster.Host.Install("crictl", "[ \"$1\" != inspecti ] || exit 3");
         cluster.Host.Unit(load: "not-found", active: "inactive", sub: "dead", file: "");
 
-        ClusterFacts facts = await ReadAsync(cluster);
+        StatusFacts facts = await ReadAsync(cluster);
 
         Wording.Approve(Assert.Single(Row(facts, MemberItems.KubeletUnit).Findings));
         Assert.Equal("not-found", facts.Hosts[0].KubeletUnit?.LoadState);
         Assert.Null(facts.Hosts[0].ImageDigest);
-        Assert.NotNull(facts.DriftError);
+        Assert.NotNull(facts.Drift.WhyUnknown);
     }
 
-    private static EtcdFileCheck Row(ClusterFacts facts, string path) => facts.Hosts[0].FileChecks.Single(f => f.Path == path);
+    private static EtcdFileCheck Row(StatusFacts facts, string path) => facts.Hosts[0].FileChecks.Single(f => f.Path == path);
 
     internal static async Task<TestCluster> BuiltAsync()
     {
@@ -151,19 +153,18 @@ public sealed class DriftReaderTests
     private static void InstallCrictl(TestHost host)
         => FakeImageTool.Install(host, "crictl", "registry.k8s.io/etcd:3.6.8-0", "registry.example/etcd:1");
 
-    private static string Html(ClusterFacts facts) => ReportHtml.Write(ClusterStatus.Of(facts), "ada on ws1", "1.2.3");
+    private static string Html(StatusFacts facts) => ReportHtml.Write(ClusterStatus.Of(facts), "ada on ws1", "1.2.3");
 
-    internal static async Task<ClusterFacts> ReadAsync(TestCluster cluster)
+    internal static async Task<StatusFacts> ReadAsync(TestCluster cluster)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
         ClusterContext context = cluster.Context();
         var drift = new DriftReader(context);
-        ClusterFactsReader reader = new(cluster.Topology, cluster.StagingPath, cluster.Hosts, context.Etcd, context.Clock)
-        {
-            ExtraQuery = drift.QueryOf,
-        };
-        const FactParts Parts = FactParts.Detailed & FactParts.OverSsh;
+        HostExaminer examiner = new(cluster.Topology, new() { Depth = StatusDepth.Detailed }, drift, context.Clock);
+        CollectorOptions options = new(cluster.Topology.Members.Count) { ReadHost = examiner.ReadAsync };
+        FactCollector collector = new(cluster.Topology, cluster.StagingPath, cluster.Hosts, context.Etcd, options, context.Clock);
+        const FactParts Parts = FactParts.Hosts | FactParts.Faults | FactParts.DiskSpace | FactParts.Kubelet | FactParts.Copies;
         EtcdTopology resolved = TopologyResolver.ResolveLeniently(cluster.Topology, cluster.StagingPath);
-        return await drift.CompleteAsync(await reader.ReadAsync(resolved, cluster.Topology.Members, Parts, token), token);
+        return await drift.CompleteAsync(new(await collector.ReadAsync(resolved, cluster.Topology.Members, Parts, token)), token);
     }
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml;
 using System.Xml.Linq;
-using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Status.Diagnosis;
 
@@ -118,7 +118,7 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void Nothing_needs_attention_without_findings_and_advisories()
     {
-        ClusterFacts facts = DetailedFacts.Healthy();
+        StatusFacts facts = DetailedFacts.Healthy();
         EtcdClusterStatus status = ClusterStatus.Of(facts) with { Advisories = [], Facts = facts with { Hosts = [] } };
 
         Wording.Mentions(ReportHtml.Write(status, "ada on ws1", "1.2.3"), "Nothing needs attention");
@@ -140,7 +140,7 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void The_report_has_the_backups_of_this_cluster_and_the_control_plane_certificates()
     {
-        ClusterFacts facts = DetailedFacts.Filled("text");
+        StatusFacts facts = DetailedFacts.Filled("text");
 
         Assert.Equal(["text", "/backups/prod-30.db"], Section(facts, "backups").Descendants("code").Select(c => c.Value));
         Wording.Mentions(Section(facts, "backups").Value, "Stale");
@@ -151,7 +151,7 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void Secrets_in_the_topology_and_in_diffs_are_in_neither_the_page_nor_the_JSON()
     {
-        ClusterFacts facts = DetailedFacts.Healthy();
+        StatusFacts facts = DetailedFacts.Healthy();
         facts = facts with
         {
             Drift = DetailedFacts.Plan(facts, DetailedFacts.Step(facts, 0)),
@@ -188,19 +188,19 @@ public sealed partial class ReportHtmlTests
         }
     }
 
-    private static string Html(ClusterFacts facts) => ReportHtml.Write(ClusterStatus.Of(facts), "ada on ws1", "1.2.3");
+    private static string Html(StatusFacts facts) => ReportHtml.Write(ClusterStatus.Of(facts), "ada on ws1", "1.2.3");
 
-    private static XDocument Page(ClusterFacts report)
+    private static XDocument Page(StatusFacts report)
     {
         using var reader = XmlReader.Create(new StringReader(Html(report)), new XmlReaderSettings { DtdProcessing = DtdProcessing.Ignore });
         return XDocument.Load(reader);
     }
 
-    private static XElement Body(ClusterFacts report) => Body(Page(report));
+    private static XElement Body(StatusFacts report) => Body(Page(report));
 
     private static XElement Body(XDocument page) => page.Root!.Element("body")!;
 
-    private static XElement Section(ClusterFacts report, string id)
+    private static XElement Section(StatusFacts report, string id)
         => Body(report).Elements("section").Single(s => (string?)s.Attribute("id") == id);
 
     // Elements and attributes without their text.

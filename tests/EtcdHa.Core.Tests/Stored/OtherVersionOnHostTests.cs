@@ -1,9 +1,9 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Status;
@@ -48,9 +48,9 @@ public sealed class OtherVersionOnHostTests
     {
         await using TestCluster cluster = await WithOlderScriptAsync();
 
-        ClusterFacts facts = await DriftReaderTests.ReadAsync(cluster);
+        StatusFacts facts = await DriftReaderTests.ReadAsync(cluster);
 
-        Assert.Empty(facts.Drift!.Steps);
+        Assert.Empty(facts.Drift.OrNull!.Steps);
         Assert.Empty(await DifferencesAsync(cluster));
         Assert.Equal(EtcdFindingSeverity.Info, Assert.Single(ScriptFindings(facts)).Severity);
         await cluster.RunAsync(await cluster.PlanAsync());
@@ -87,10 +87,10 @@ public sealed class OtherVersionOnHostTests
         File.AppendAllText(cluster.Host[BackupUnits.ScriptPath], "exit 0\n");
 
         Assert.NotEmpty(await DifferencesAsync(cluster));
-        Assert.NotEmpty((await DriftReaderTests.ReadAsync(cluster)).Drift!.Steps);
+        Assert.NotEmpty((await DriftReaderTests.ReadAsync(cluster)).Drift.OrNull!.Steps);
     }
 
-    private static IEnumerable<Finding> ScriptFindings(ClusterFacts facts) => BackupFindings.FindScriptsOfOtherVersions(facts);
+    private static IEnumerable<Finding> ScriptFindings(StatusFacts facts) => BackupFindings.FindScriptsOfOtherVersions(facts);
 
     private static async Task<TestCluster> ScheduledAsync()
     {

@@ -1,11 +1,12 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Migration;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Tests.Status.Diagnosis;
 
 namespace EtcdHa.Core.Tests.Stored;
 
@@ -34,9 +35,9 @@ public sealed class StoredHostTests
             File.Copy(file, target);
         }
 
-        HostQuery<HostFacts> query = HostFacts.Query(Topology, Member, FactParts.Hosts | FactParts.BackupSchedule | FactParts.Peers);
+        HostQuery<ExaminedHost> query = HostEdits.StatusQuery(Topology, Member);
         HostAnswer answer = await host.Session.QueryAsync([query, ObjectRestoreRecord.FullQuery], Token);
-        HostFacts facts = answer.Of(query);
+        ExaminedHost facts = answer.Of(query);
         EtcdBackupScheduleSettings? schedule = facts.AppliedSettings.Schedule;
         return new
         {

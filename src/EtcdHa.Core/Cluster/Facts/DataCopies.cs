@@ -141,7 +141,7 @@ internal sealed class DataCopies(ClusterFacts facts) : IReadOnlyList<DataCopy>
         {
             Known = isOwn ? known : known?.WithoutTimeline(),
             Index = host.Position?.Index,
-            Keys = facts.Served.GetValueOrDefault(member.Name)?.Keys,
+            Keys = facts.Data.Sizes.GetValueOrDefault(member.Name)?.Keys,
             Owner = isOwn ? Ownership.Ours : facts.Roles.OwnerOf(host),
             Integrity = IntegrityOf(host, known),
             Problem = ProblemOf(host, isOwn, known),
@@ -272,20 +272,20 @@ internal sealed class DataCopies(ClusterFacts facts) : IReadOnlyList<DataCopy>
     private DirectoryCopy CopyBelowMountPoint(HostFacts host) => new(host.Member, facts.Topology.DataDir)
     {
         Known = (facts.Data.RevisionOf(host) ?? ServedRevisionOf(host.Member))?.WithoutTimeline(),
-        Keys = facts.Served.GetValueOrDefault(host.Member.Name)?.Keys,
+        Keys = facts.Data.Sizes.GetValueOrDefault(host.Member.Name)?.Keys,
         Problem = "etcd wrote this data without its disk",
     };
 
     private KnownRevision? ServedRevisionOf(EtcdMember member)
     {
-        if (!facts.UidKeys.TryGetValue(member, out UidKey? key))
+        if (!facts.Data.Keys.TryGetValue(member, out UidKey? key))
         {
             return null;
         }
 
         // A member that has kept the UID key while others have lost it still has the data from before the break.
         string source = $"the data of {member}";
-        if (facts.History.HasOwnUid(key) && !facts.UidKeys.Values.All(facts.History.HasOwnUid))
+        if (facts.History.HasOwnUid(key) && !facts.Data.Keys.Values.All(facts.History.HasOwnUid))
         {
             return new(key.Revision, source, facts.History.Current) { HasUidKey = true };
         }

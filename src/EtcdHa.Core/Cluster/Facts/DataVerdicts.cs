@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Host.Logs;
@@ -8,6 +9,27 @@ namespace EtcdHa.Core.Cluster.Facts;
 /// <summary>Places the members' data in the cluster's history, and decides whether some of it is lost or disputed.</summary>
 internal sealed class DataVerdicts(ClusterFacts facts)
 {
+    /// <summary>Empty unless the keys were read. No verdict finds a loss then, so a guard must also ask <c>LostDataRule</c>.</summary>
+    public IReadOnlyDictionary<EtcdMember, UidKey> Keys => facts.UidKeys switch
+    {
+        IReadOnlyDictionary<EtcdMember, UidKey> keys => keys,
+        NotRequested or Failed => ImmutableDictionary<EtcdMember, UidKey>.Empty,
+    };
+
+    /// <summary>Empty unless the data was compared. That stops no command, because different versions of etcd cannot be compared.</summary>
+    public IReadOnlyList<EtcdDataComparison> Compared => facts.Comparison switch
+    {
+        IReadOnlyList<EtcdDataComparison> rows => rows,
+        NotRequested or Failed => [],
+    };
+
+    /// <summary>By member name. A member whose keys were not counted is missing.</summary>
+    public IReadOnlyDictionary<string, ServedData> Sizes => facts.Served switch
+    {
+        IReadOnlyDictionary<string, ServedData> sizes => sizes,
+        NotRequested or Failed => ImmutableDictionary<string, ServedData>.Empty,
+    };
+
     /// <inheritdoc cref="ClusterFacts.History"/>
     public ClusterHistory History => field ??= Timelines
         .With(facts.Snapshots.Where(s => facts.Roles.OwnerOf(s) == Ownership.Ours).Select(RevisionOf))
@@ -27,8 +49,8 @@ internal sealed class DataVerdicts(ClusterFacts facts)
     {
         get
         {
-            bool hasOwnAnswer = facts.UidKeys.Keys.Any(member => !facts.IsForeign(member));
-            return facts.HasQuorum && hasOwnAnswer ? facts.History.BreakOf(facts.Quorum.ClusterId, facts.UidKeys) : null;
+            bool hasOwnAnswer = Keys.Keys.Any(member => !facts.IsForeign(member));
+            return facts.HasQuorum && hasOwnAnswer ? facts.History.BreakOf(facts.Quorum.ClusterId, Keys) : null;
         }
     }
 
@@ -40,25 +62,26 @@ internal sealed class DataVerdicts(ClusterFacts facts)
     {
         get
         {
-            int withKey = facts.View.IsCorrupt && facts.UidKeys.Count == 0
+            int withKey = facts.View.IsCorrupt && Keys.Count == 0
                 ? facts.Members.Count(host => host.HasUidKey == true)
-                : facts.UidKeys.Values.Count(facts.History.HasOwnUid);
+                : Keys.Values.Count(facts.History.HasOwnUid);
 
             // A member that returns and leads sends the end of its log to an empty majority, and that can include the key.
-            bool isMajorityMarked = withKey >= facts.Majority && !UidKey.DifferInOrigin([.. facts.UidKeys.Values.Where(facts.History.HasOwnUid)]);
+            bool isMajorityMarked = withKey >= facts.Majority && !UidKey.DifferInOrigin([.. Keys.Values.Where(facts.History.HasOwnUid)]);
             if (!facts.HasQuorum || facts.Membership.IsSplit || isMajorityMarked)
             {
                 return [];
             }
 
-            IEnumerable<HostFacts> rejected = facts.Members.Where(host => !facts.IsHealthy(host.Member) && EtcdLog.ReportsDifferentData(host.Log));
-            EtcdMember[][] sides = [.. rejected.Select(host => new[] { host.Member }), .. DataComparison.Sides(facts.Comparison)];
+            IEnumerable<HostFacts> rejected =
+                facts.Members.Where(host => !facts.IsHealthy(host.Member) && EtcdLog.ReportsDifferentData(host.Log));
+            EtcdMember[][] sides = [.. rejected.Select(host => new[] { host.Member }), .. DataComparison.Sides(Compared)];
             return sides.Length > 1 ? sides : [];
         }
     }
 
     /// <summary>Whether the running cluster has no UID key, so that no record can show a break in its history.</summary>
-    public bool IsUnmarked => facts.HasQuorum && facts.UidKeys.Count > 0 && !facts.UidKeys.Values.Any(facts.History.HasOwnUid);
+    public bool IsUnmarked => facts.HasQuorum && Keys.Count > 0 && !Keys.Values.Any(facts.History.HasOwnUid);
 
     // The part of History whose entries name their own timelines. The other entries are placed with its help.
     public ClusterHistory Timelines => field ??= RecordedHistory

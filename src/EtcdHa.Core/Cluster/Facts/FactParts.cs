@@ -17,52 +17,30 @@ internal enum FactParts
 
     UidKeys = 1 << 3,
 
+    /// <summary>The log and the database of each unhealthy member.</summary>
+    Faults = 1 << 4,
+
     /// <summary>The free disk space of each host, and the size of an unfinished restore's files.</summary>
-    DiskSpace = 1 << 4,
-
-    /// <summary>The manifest's certificate files and the lock of each host, and the log and database of each unhealthy member.</summary>
-    Faults = 1 << 5,
-
-    /// <summary>The certificates on the peer ports, the flags of the running members, and the connections between the followers.</summary>
-    Peers = 1 << 6,
-
-    BackupSchedule = 1 << 7,
-
-    /// <summary>The API servers: their certificates, their answers, and their path to etcd.</summary>
-    ControlPlane = 1 << 8,
-
-    /// <summary>Which of a member's files exist on its host.</summary>
-    Files = 1 << 9,
+    DiskSpace = 1 << 5,
 
     /// <summary>The kubelet and the container runtimes of each host.</summary>
-    Kubelet = 1 << 10,
+    Kubelet = 1 << 6,
 
     /// <summary>Whether etcd's log on each host shows damaged data.</summary>
-    Restore = 1 << 11,
-
-    /// <summary>The operating system, image digest and file checks of each host, and the changes that an installation would make.</summary>
-    Drift = 1 << 12,
-
-    /// <summary>The host checks and the connection tests for each member that is not healthy.</summary>
-    Causes = 1 << 13,
+    Damage = 1 << 7,
 
     /// <summary>The other etcd databases on each host.</summary>
-    Copies = 1 << 14,
+    Copies = 1 << 8,
 
-    /// <summary>The last minutes of each member's log, and the metrics of a member that logs many warnings.</summary>
-    RecentLog = 1 << 15,
+    /// <summary>What etcd's data says about Kubernetes.</summary>
+    Kubernetes = 1 << 9,
 
-    /// <summary>The state of each member, without the reasons behind it.</summary>
-    Members = Hosts | Quorum | Comparison | Faults,
+    /// <summary>The Kubernetes certificates on the node of each stacked member.</summary>
+    Nodes = 1 << 10,
 
-    /// <summary>Everything that a recovery depends on. Nothing gives advice with less.</summary>
-    Diagnosis = Members | UidKeys | DiskSpace | Peers | Causes | Copies,
+    /// <summary>Without a quorum, what the reachable hosts observe of the unreachable members.</summary>
+    Unreachable = 1 << 11,
 
-    Status = Diagnosis | BackupSchedule | ControlPlane | RecentLog,
-
-    Detailed = Status | Kubelet | Drift,
-
-    /// <summary>The parts that need an SSH login.</summary>
-    OverSsh = Hosts | DiskSpace | Faults | BackupSchedule | ControlPlane | Files | Kubelet | Restore | Drift | Causes | Copies
-        | RecentLog,
+    /// <summary>No fact. Begins the waits for a leader and for silent members, which the caller's own checks will need.</summary>
+    OutageWaits = 1 << 12,
 }

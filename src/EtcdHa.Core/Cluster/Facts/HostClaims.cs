@@ -7,16 +7,21 @@ namespace EtcdHa.Core.Cluster.Facts;
 internal sealed class HostClaims(ClusterFacts facts)
 {
     /// <summary>The unfinished migration; null if there is none. A finished migration has made EtcdHa the topology's manager.</summary>
-    public MigrationRecord? Migration => facts.Topology.ManagedBy == EtcdManager.EtcdHa ? null : MostRecorded<MigrationRecord>(facts.OwnHosts);
+    public MigrationRecord? Migration
+        => facts.Topology.ManagedBy == EtcdManager.EtcdHa ? null : MostRecorded<MigrationRecord>(facts.OwnHosts);
 
     /// <inheritdoc cref="MostHosts.Say" path="/summary"/>
-    public HostClaim<HostFacts, T>? Of<T>(IEnumerable<HostFacts> hosts, Func<HostFacts, T> valueOf)
+    public HostClaim<THost, T>? Of<THost, T>(IEnumerable<THost> hosts, Func<THost, T> valueOf)
+        where THost : HostFacts
         => MostHosts.Say(hosts, valueOf, facts.Topology.Members.Count);
 
     /// <summary>Returns the most common readable record of an unfinished operation; null if no host has one.</summary>
     public T? MostRecorded<T>(IEnumerable<HostFacts> hosts)
         where T : OperationRecord
-        => MostHosts.Say(hosts.SelectMany(h => h.Operations).OfType<T>(), record => record.ToJson(), facts.Topology.Members.Count)?.Hosts[0];
+    {
+        IEnumerable<T> records = hosts.SelectMany(host => host.Operations).OfType<T>();
+        return MostHosts.Say(records, record => record.ToJson(), facts.Topology.Members.Count)?.Hosts[0];
+    }
 
     /// <summary>Says which hosts have a record, unless most of them have it; then returns null.</summary>
     public string? DoubtAbout(OperationRecord record)

@@ -21,11 +21,11 @@ using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Cluster.Facts;
 
-/// <summary>One host in the <see cref="ClusterFacts"/>. A part that was not requested is null or empty.</summary>
+/// <summary>What a guard may know about one host. <see cref="FactParts"/> names the parts that are read only on request.</summary>
 /// <param name="Certificates">The CA certificate and the leaf certificates on the host, by file name without extension, such as
 /// <c>etcd/server</c>.</param>
 /// <param name="Operations">The unfinished operations that are recorded on the host.</param>
-internal sealed partial record HostFacts(
+internal partial record HostFacts(
     EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreRecord? Restore,
     IReadOnlyList<OperationRecord> Operations)
 {
@@ -38,45 +38,19 @@ internal sealed partial record HostFacts(
 
     public IReadOnlyList<ScheduledBackup> Backups { get; init; } = [];
 
-    /// <summary>Why <see cref="Records"/> or <see cref="Backups"/> may be incomplete.</summary>
-    public IReadOnlyList<ReadFailure> ReadFailures { get; init; } = [];
-
     public IReadOnlyList<OtherDatabase> OtherDatabases { get; init; } = [];
 
     /// <summary>The databases that the status has verified, by their paths.</summary>
     public IReadOnlyDictionary<string, VerifiedDatabase> Verified { get; init; } = ImmutableDictionary<string, VerifiedDatabase>.Empty;
-
-    public IReadOnlyList<LostHost> LostHosts { get; init; } = [];
 
     /// <summary>The free space on the file system of the data directory, in bytes; null if it could not be measured.</summary>
     public long? FreeBytes { get; init; }
 
     public DataDirectoryState Data { get; init; } = new("", Exists: false, HasMember: false, Metadata: null, WrittenAt: null);
 
-    public BackupTimerState? BackupTimer { get; init; }
-
     public UnitState? KubeletUnit { get; init; }
 
     public KubeletFacts? Kubelet { get; init; }
-
-    public string? OperatingSystem { get; init; }
-
-    public string? Kernel { get; init; }
-
-    /// <summary>The runtime version that crictl reports. crictl does not say which runtime it has queried.</summary>
-    public string? CriVersion { get; init; }
-
-    /// <summary>The digest of the manifest's image, and the tool that reported it; null if unknown.</summary>
-    public (string Digest, string Tool)? ImageDigest { get; init; }
-
-    /// <summary>The member's files, compared with the topology and the staging folder. Empty if another tool manages the member.</summary>
-    public IReadOnlyList<EtcdFileCheck> FileChecks { get; init; } = [];
-
-    /// <summary>The image in the member's manifest; null if the host has no readable manifest.</summary>
-    public string? Image => Etcd.Manifest is { } manifest ? ManifestDifference.ImageOf(manifest) : null;
-
-    /// <summary>Those of the member's <see cref="RemovalPaths"/> that exist.</summary>
-    public IReadOnlyList<string> Files { get; init; } = [];
 
     /// <summary>The size of the files that an unfinished restore has written, in bytes. Another attempt replaces them.</summary>
     public long RestoreBytes { get; init; }
@@ -93,35 +67,14 @@ internal sealed partial record HostFacts(
     /// </summary>
     public bool MayHaveUnsavedWrites => !Etcd.IsRunning;
 
-    /// <summary>Whether a restore has stopped the Kubernetes components of a stacked member's node.</summary>
-    public bool IsControlPlaneStopped { get; init; }
-
     /// <summary>
     /// Whether the node of a stacked member has neither etcd, nor its data, nor an API server that uses a local etcd. kubeadm reset and a
     /// migration leave a node like that. It must not get a member again.
     /// </summary>
     public bool HasLeftControlPlane { get; init; }
 
-    /// <summary>The certificate and key files that the manifest refers to; empty if the host has no manifest.</summary>
-    public IReadOnlyList<EtcdCertificateStatus> CertificateFiles { get; init; } = [];
-
-    /// <summary>Whether etcd is not running, and its manifest is invalid or differs from the one that the topology describes.</summary>
-    public bool HasExitedWithEditedManifest { get; init; }
-
     /// <summary>The last error in etcd's log. Read only for an unhealthy member.</summary>
     public string Log { get; init; } = "";
-
-    /// <summary>Null if it was not requested, or could not be read.</summary>
-    public RecentLog? RecentLog { get; init; }
-
-    /// <inheritdoc cref="MovedManifest.Query"/>
-    public MovedManifest? MovedManifest { get; init; }
-
-    /// <summary>The member's kubeadm configuration; null if none was found, or if EtcdHa keeps it up to date.</summary>
-    public KubeadmFile? KubeadmFile { get; init; }
-
-    /// <inheritdoc cref="KubernetesNode.OverridingDropInQuery"/>
-    public string? OverridingDropIn { get; init; }
 
     /// <summary>Read only if systemd manages the cluster; null if unknown.</summary>
     public EtcdUnit? Unit { get; init; }
@@ -129,43 +82,30 @@ internal sealed partial record HostFacts(
     /// <summary>The settings with which <see cref="Unit"/> would start etcd; null if unknown.</summary>
     public EtcdCommandLine? UnitSettings { get; init; }
 
-    public EtcdUnit? StoppedUnit => IsInstalled ? null : Unit;
+    /// <summary>Requested for an unhealthy member, for a restore, and for the member whose member list others dispute.</summary>
+    public Fact<DatabaseSummary> Database { get; init; } = new NotRequested();
 
-    /// <summary>The revision and Raft index of the database. Read only for an unhealthy member; null if it is unreadable.</summary>
-    public DataPosition? Position { get; init; }
+    /// <summary>A value is null if it is unknown. <see cref="Database"/> says whether the pages are damaged, or were not read.</summary>
+    public DatabaseSummary Summary => Database switch
+    {
+        DatabaseSummary summary => summary,
+        NotRequested or Failed => DatabaseSummary.Unknown,
+    };
 
-    /// <summary>The bytes that count toward the quota. Read only for an unhealthy member or a survivor; null if unknown.</summary>
-    public long? UsedBytes { get; init; }
+    /// <summary>The revision and Raft index of the database; null if unknown.</summary>
+    public DataPosition? Position => Summary.Position;
 
-    /// <summary>The oldest minor version of etcd that can run the data. Read like <see cref="UsedBytes"/>; null if unknown.</summary>
-    public int? DataMinor { get; init; }
-
-    /// <summary>The member list in the database; null if it is unreadable. Read for a healthy member only if others dispute it.</summary>
-    public StoredMembers? StoredMembers { get; init; }
+    /// <summary>The member list in the database; null if unknown.</summary>
+    public StoredMembers? StoredMembers => Summary.Members;
 
     /// <summary>Whether the database has the cluster's UID key. Read only for an unhealthy member; null if unknown.</summary>
     public bool? HasUidKey { get; init; }
-
-    /// <summary>
-    /// Whether etcd accepts TCP connections from its own host, but completes no TLS handshake. etcd behaves like this from its start until
-    /// it first has a quorum, and when it hangs. A handshake from the workstation does not count, because a network fault can make it time
-    /// out too.
-    /// </summary>
-    public bool IsAwaitingFirstQuorum { get; init; }
-
-    public IReadOnlyList<OtherManifest> OtherEtcdManifests { get; init; } = [];
 
     /// <inheritdoc cref="ApiServerFacts.IsInstalledQuery"/>
     public bool HasApiServer { get; init; }
 
     /// <summary>Read only for a stacked member.</summary>
     public KubeadmNode? Node { get; init; }
-
-    /// <summary>The command that holds the host's lock; null if the host is not locked.</summary>
-    public EtcdRunJournal? LockHolder { get; init; }
-
-    /// <inheritdoc cref="HostRuns.HasInstallation"/>
-    public bool HasInstallationRun { get; init; }
 
     public ClusterIdentity Identity
         => ClusterIdentity.FromHost(ClusterId, Records, Ca, Certificates.GetValueOrDefault(KubeadmCertificates.PeerName));
@@ -217,20 +157,6 @@ internal sealed partial record HostFacts(
 
     public OperationRecord? Recorded(OperationKind kind) => Operations.FirstOrDefault(record => record.Kind == kind);
 
-    /// <summary>Returns the data directory of the unit's next start if it is not the one in use; otherwise null.</summary>
-    public string? OtherDirectoryOfUnit(EtcdTopology topology)
-    {
-        // Each service can have its own directory, so that of the topology counts only if it has data.
-        string? stored = ClusterId is null ? null : topology.DataDir;
-        string? present = Etcd.Own is [var running, ..] ? running.Settings["data-dir"] : stored;
-        if (UnitSettings?["data-dir"] is not ['/', ..] next || present is not ['/', ..])
-        {
-            return null;
-        }
-
-        return PodVolumes.Normalize(next) == PodVolumes.Normalize(present) ? null : next;
-    }
-
     public static HostQuery<HostFacts> Query(EtcdTopology topology, EtcdMember member, FactParts parts = FactParts.Hosts)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
@@ -241,43 +167,29 @@ internal sealed partial record HostFacts(
         HostQuery<IReadOnlyDictionary<string, string>> texts = InstallFacts.TextsOf([MemberItems.KubeadmConfigPath]);
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
         HostQuery<DiskSpace?> free = If(FactParts.DiskSpace, DiskSpace.Query(topology.DataDir));
-        HostQuery<EtcdRunJournal?> holder = If(FactParts.Faults, HostRuns.Holder);
-        HostQuery<bool> installation = If(FactParts.Faults, HostRuns.HasInstallation);
-        HostQuery<BackupTimerState?> timer = If(FactParts.BackupSchedule, BackupTimerState.Query(topology, member));
         HostQuery<KubeletFacts?> kubelet = If(FactParts.Kubelet, KubeletFacts.Query);
-        HostQuery<IReadOnlyList<string>?> files = If(FactParts.Files, RemovalPaths.Of(topology, member).ExistingQuery);
         HostQuery<long> restoreBytes = If(FactParts.DiskSpace, RestoreRecord.SizeQuery(topology));
-        HostQuery<bool> damage = If(FactParts.Restore, EtcdLog.DamageQuery(topology, member));
+        HostQuery<bool> damage = If(FactParts.Damage, EtcdLog.DamageQuery(topology, member));
         HostQuery<EtcdUnit?> unit = topology.ManagedBy == EtcdManager.Systemd ? EtcdUnit.Query(etcd) : new("", _ => null);
         HostQuery<bool> isStacked = topology.ManagedBy == EtcdManager.Kubeadm
             ? StoppedControlPlane.IsStackedQuery(member)
             : new("", _ => true);
-        HostQuery<bool> isStopped = StoppedControlPlane.ForStackedRestore.IsStoppedQuery;
         HostKind kind = HostKind.Of(topology);
-        HostQuery<ManifestFolder?> folder = If(FactParts.Causes, ManifestFolder.Query, kind.HasStaticPod);
-        HostQuery<IReadOnlyDictionary<string, EtcdCommandLine>?> units = If(FactParts.None, StoppedService.AllQuery, !kind.HasStaticPod);
+        HostQuery<IReadOnlyDictionary<string, EtcdCommandLine>?> units = StoppedService.AllQuery.If(!kind.HasStaticPod);
         HostQuery<KubeadmNode?> node =
-            If(FactParts.Faults, KubeadmNode.Query(topology.CertificatesDir), kind == HostKind.KubernetesNode);
+            If(FactParts.Nodes, KubeadmNode.Query(topology.CertificatesDir), kind == HostKind.KubernetesNode);
         HostQuery<IReadOnlyList<OtherDatabase>?> databases = If(FactParts.Copies, OtherDatabase.Query(topology, member));
-        HostQuery<IReadOnlyList<LostHost>?> lost = If(FactParts.Peers, LostHost.Query);
-        HostQuery<RecentLog?> recent = If(FactParts.RecentLog, RecentLog.Query(topology, member));
-        HostQuery<MovedManifest?> moved = If(FactParts.Causes, MovedManifest.Query, kind.HasStaticPod);
-        HostQuery<string?> dropIn = If(FactParts.Causes, KubernetesNode.OverridingDropInQuery, kind.HasStaticPod);
         bool isConfigManaged = !topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig);
-        HostQuery<IReadOnlyList<KubeadmFile>?> configs =
-            If(FactParts.Causes, KubeadmFile.Query, kind == HostKind.KubernetesNode || !isConfigManaged);
         return new("", Read)
         {
             Needs =
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
-                free, holder, timer, kubelet, files, restoreBytes, damage, isStopped, unit, isStacked, folder, node, databases, lost,
-                ApiServerFacts.IsInstalledQuery, recent, moved, configs, dropIn, units, installation,
+                free, kubelet, restoreBytes, damage, unit, isStacked, node, databases, ApiServerFacts.IsInstalledQuery, units,
             ],
         };
 
-        HostQuery<T?> If<T>(FactParts part, HostQuery<T> query, bool applies = true)
-            => applies && parts.HasFlag(part) ? new("", answer => answer.Of(query)) { Needs = [query] } : new("", _ => default);
+        HostQuery<T?> If<T>(FactParts part, HostQuery<T> query, bool applies = true) => query.If(applies && parts.HasFlag(part));
 
         // An unfinished restore or repair has moved the manifest and the data away itself.
         bool HasLeft(HostAnswer answer) => !answer.Of(isStacked)
@@ -291,30 +203,18 @@ internal sealed partial record HostFacts(
                 AppliedSettings = answer.Of(decisions),
                 Data = answer.Of(data),
                 FreeBytes = answer.Of(free)?.FreeBytes,
-                LockHolder = answer.Of(holder),
-                HasInstallationRun = answer.Of(installation),
-                BackupTimer = answer.Of(timer),
                 KubeletUnit = answer.State.Units[MemberItems.KubeletUnit],
                 Kubelet = answer.Of(kubelet),
-                Files = answer.Of(files) ?? [],
                 RestoreBytes = answer.Of(restoreBytes),
                 LogsDamage = answer.Of(damage),
                 Unit = answer.Of(unit),
                 UnitSettings = answer.Of(units)?.GetValueOrDefault(answer.Of(unit)?.Name ?? ""),
-                OtherEtcdManifests = answer.Of(folder)?.OtherEtcds ?? [],
                 OtherDatabases = answer.Of(databases) ?? [],
-                LostHosts = answer.Of(lost) ?? [],
                 HasApiServer = answer.Of(ApiServerFacts.IsInstalledQuery),
-                RecentLog = answer.Of(recent),
-                MovedManifest = answer.Of(moved),
-                OverridingDropIn = answer.Of(dropIn),
-                KubeadmFile = KubeadmFile.Choose(answer.Of(configs) ?? [], member.Name, member.Address),
                 Node = answer.Of(node),
                 HasLeftControlPlane = HasLeft(answer),
-                IsControlPlaneStopped = answer.Of(isStopped),
                 Records = answer.Of(ClusterRecord.Query),
                 Backups = answer.Of(ScheduledBackup.Query),
-                ReadFailures = [.. ReadFailure.In(ClusterRecord.Folder, answer), .. ReadFailure.In(BackupScript.Folder, answer)],
                 KubeadmConfig = isConfigManaged ? answer.Of(texts).GetValueOrDefault(MemberItems.KubeadmConfigPath) : null,
                 UnmanagedKubeadmConfig = isConfigManaged ? null : answer.Of(texts).GetValueOrDefault(MemberItems.KubeadmConfigPath),
             };

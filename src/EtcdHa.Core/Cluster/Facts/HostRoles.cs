@@ -37,7 +37,8 @@ internal sealed class HostRoles(ClusterFacts facts)
     public IEnumerable<HostFacts> WithoutData => facts.Hosts.Where(h => Of(h) is HostRole.Empty or HostRole.Leftover || WasRemoved(h));
 
     /// <summary>Whether the initial-cluster-token is known. A generated token is recorded only in the staging folder.</summary>
-    public bool IsTokenKnown => EtcdIds.AreKnown(facts.Topology) && (facts.Staged.Topology is not null || !facts.Topology.InitialClusterTokenGenerated);
+    public bool IsTokenKnown
+        => EtcdIds.AreKnown(facts.Topology) && (facts.Staged.Topology is not null || !facts.Topology.InitialClusterTokenGenerated);
 
     public Ownership OwnerOf(HostFacts host)
     {

@@ -21,7 +21,7 @@ internal sealed class MemberListFacts(ClusterFacts facts)
             Known = facts.Topology.Members.Count(member => EntryAt(member) is not null),
 
             // Unlike DataVerdicts.Break, this also covers a cluster that runs on the topology's hosts under an unexpected ID.
-            HasBreak = facts.History.BreakOf(facts.RunningClusterId, facts.UidKeys) is not null,
+            HasBreak = facts.History.BreakOf(facts.RunningClusterId, facts.Data.Keys) is not null,
             Sides = Sides.Count,
             WasGuessed = IsGuessed,
             HearsOtherLeader = HearsOtherLeader,
@@ -41,7 +41,8 @@ internal sealed class MemberListFacts(ClusterFacts facts)
     {
         get
         {
-            IReadOnlyList<EtcdMember>[] answering = [.. facts.View.Sides.Select(side => side.Members).Where(side => !side.All(facts.IsForeign))];
+            IReadOnlyList<EtcdMember>[] answering =
+                [.. facts.View.Sides.Select(side => side.Members).Where(side => !side.All(facts.IsForeign))];
             bool isOtherResponding = facts.RespondingClusterId is not null && facts.RespondingClusterId != facts.ClusterId;
             if (isOtherResponding && facts.Roles.WithOwnCluster.Count > answering.Length)
             {
@@ -88,7 +89,8 @@ internal sealed class MemberListFacts(ClusterFacts facts)
             }
 
             int count = facts.Topology.Members.Count;
-            bool isListed = count > 1 && facts.MemberList?.Count == count && facts.Topology.Members.All(member => EntryAt(member) is not null);
+            bool isListed =
+                count > 1 && facts.MemberList?.Count == count && facts.Topology.Members.All(member => EntryAt(member) is not null);
 
             // Only a cluster from the kubeadm guide is expected to be empty, because it is built before its control plane.
             bool mayBeWiped = facts.Topology.ManagedBy != EtcdManager.EtcdHa && RunsWithoutData;
@@ -96,7 +98,8 @@ internal sealed class MemberListFacts(ClusterFacts facts)
         }
     }
 
-    public bool RunsWithoutData => facts.HasQuorum && facts.Served.Count > 0 && facts.Served.Values.All(data => data.Revision <= KnownRevision.Empty);
+    public bool RunsWithoutData
+        => facts.HasQuorum && facts.Data.Sizes.Count > 0 && facts.Data.Sizes.Values.All(data => data.Revision <= KnownRevision.Empty);
 
     // The voters in the database that has applied the most Raft entries.
     public EtcdSnapshotMember[] StoredVoters
@@ -205,7 +208,8 @@ internal sealed class MemberListFacts(ClusterFacts facts)
         }
 
         // MemberList has the endpoints that were checked instead of the published client URLs.
-        EtcdClusterMember published = facts.View.Sides.SelectMany(side => side.List ?? []).FirstOrDefault(one => one.Id == entry.Id) ?? entry;
+        EtcdClusterMember published =
+            facts.View.Sides.SelectMany(side => side.List ?? []).FirstOrDefault(one => one.Id == entry.Id) ?? entry;
         bool isMoving = facts.Hosts.SelectMany(other => other.Operations).OfType<MemberChangeRecord>().Any(c => c.Member == member.Name);
         bool hasUrlOfTopology = $"{new PeerSettings(settings).Url}" == member.PeerUrl(facts.Topology);
         return hasUrlOfTopology && !published.HasStartedElsewhere(settings) && !isMoving;

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Cluster.Rules;
 /// <param name="Targets">The members that the command will change.</param>
 internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
 {
-    /// <summary>What <see cref="ClusterFacts.HasDisputedData"/> needs.</summary>
+    /// <summary>What <see cref="DataVerdicts.HasDisputedData"/> needs.</summary>
     protected const FactParts DataParts = FactParts.Quorum | FactParts.Comparison | FactParts.UidKeys | FactParts.Faults;
 
     /// <summary>
@@ -56,6 +56,9 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
 
     /// <summary>What the operation's own preconditions need besides <see cref="FactParts.Hosts"/>.</summary>
     public virtual FactParts Needs => FactParts.None;
+
+    /// <summary>Returns what the rules that all operations share need.</summary>
+    public virtual FactParts PartsFor(EtcdTopology topology) => RollsBack ? FactParts.Hosts | FactParts.UidKeys : FactParts.Hosts;
 
     /// <summary>Returns the disruptions whose verdict the plan shows. <see cref="Needs"/> must include the quorum.</summary>
     public virtual IEnumerable<Disruption> Disruptions(ClusterFacts facts) => [];

@@ -77,7 +77,8 @@ internal static class FreshnessRule
 
         foreach (EtcdClusterMember entry in facts.Membership.Current ?? [])
         {
-            bool isInTopology = facts.Topology.Members.Any(member => facts.Membership.EntryAt(member) == entry || member.Name == entry.Name);
+            bool isInTopology =
+                facts.Topology.Members.Any(member => facts.Membership.EntryAt(member) == entry || member.Name == entry.Name);
             if (!isInTopology)
             {
                 yield return $"the cluster has member {entry.Id} at {string.Join(", ", entry.PeerUrls)}, which is not in the topology";
@@ -188,10 +189,16 @@ internal static class FreshnessRule
     private static IEnumerable<string> NewerMembers(ClusterFacts facts, ChangeRequest request)
         => request.Operation is Restore && facts.ListVerdict.Is(MemberListDoubt.StartedAlone) ? [] : MemberDifferences(facts);
 
-    private static IEnumerable<string> Unlisted(ClusterFacts facts)
-        => facts.UnlistedMembers.Select(member => $"cluster member {member} is not in the topology");
+    private static IEnumerable<string> Unlisted(ClusterFacts facts) => facts.UnlistedMembers switch
+    {
+        IReadOnlyList<string> members => members.Select(member => $"cluster member {member} is not in the topology"),
 
-    private static IEnumerable<string> OnOtherHosts(ClusterFacts facts) => facts.Topology.Members.Where(facts.Membership.AnswersFromOtherHost)
+        // The search fails without a client certificate, as on the new workstation of a recovery. A restore makes a search of its own.
+        NotRequested or Failed => [],
+    };
+
+    private static IEnumerable<string> OnOtherHosts(ClusterFacts facts)
+        => facts.Topology.Members.Where(facts.Membership.AnswersFromOtherHost)
         .Select(member => $"{member} answers at {member.ClientUrl(facts.Topology)}, but does not run on the host {member.Address}");
 
     private static IEnumerable<string> CaDifferences(ClusterFacts facts, ClusterOperation operation)

@@ -11,9 +11,16 @@ internal sealed record KeepDataRequest(
     IReadOnlyList<EtcdMember> Targets, IReadOnlyList<EtcdBackup> Backups, IReadOnlyList<SavedSnapshot> Snapshots)
     : ChangeRequest(ClusterOperation.Operate, Targets)
 {
-    public override FactParts Needs => FactParts.Quorum | FactParts.Comparison | FactParts.UidKeys;
+    public override FactParts Needs => FactParts.Quorum | FactParts.Comparison | FactParts.UidKeys | FactParts.Kubernetes;
 
-    public TimelineBreak? BreakIn(ClusterFacts facts) => (facts with { Backups = Backups, Snapshots = Snapshots }).Data.Break;
+    public TimelineBreak? BreakIn(ClusterFacts facts) => facts.WithFiles(Backups, Snapshots).Data.Break;
+
+    /// <inheritdoc cref="KubernetesUse.WithoutKubeadmSince"/>
+    public static DateTimeOffset? EmptiedAt(ClusterFacts facts) => facts.Kubernetes switch
+    {
+        KubernetesUse use => use.WithoutKubeadmSince,
+        NotRequested or Failed => null,
+    };
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
@@ -38,7 +45,7 @@ internal sealed record KeepDataRequest(
         }
 
         // The command does not inspect the control plane hosts, so it accepts all data that they could show to be emptied.
-        return BreakIn(facts) is null && facts.Kubernetes?.WithoutKubeadmSince is null
+        return BreakIn(facts) is null && EmptiedAt(facts) is null
             ? new EtcdClusterException(EtcdError.DataLossNotFound, topology) { Subject = topology }
             : null;
     }

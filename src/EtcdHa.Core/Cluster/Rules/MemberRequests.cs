@@ -83,7 +83,8 @@ internal sealed record UninstallRequest(IReadOnlyList<EtcdMember> Targets, bool 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
         // The way to give up such data is Remove-EtcdMember -AllowDataLoss, which takes the member out of the member list.
-        if (!EndsCluster && Targets.FirstOrDefault(m => facts.Membership.EntryAt(m) is not null && facts.Data.HasDisputedData(m)) is { } disputed)
+        if (!EndsCluster
+            && Targets.FirstOrDefault(m => facts.Membership.EntryAt(m) is not null && facts.Data.HasDisputedData(m)) is { } disputed)
         {
             return new EtcdClusterException(EtcdError.MemberDataDisputed, disputed.Name) { Subject = disputed };
         }

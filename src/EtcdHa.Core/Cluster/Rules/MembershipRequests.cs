@@ -52,7 +52,9 @@ internal abstract record MembershipRequest(ClusterOperation Operation, IReadOnly
         => new(EtcdError.MemberListMismatch, facts.Topology, difference, facts.Refresh) { Subject = facts.Quorum };
 
     protected EtcdClusterException? DataLossRefusal(ClusterFacts facts, EtcdMember leaving)
-        => !MayLoseData && facts.Data.HasDisputedData(leaving) ? new(EtcdError.MemberDataDisputed, leaving.Name) { Subject = leaving } : null;
+        => !MayLoseData && facts.Data.HasDisputedData(leaving)
+            ? new(EtcdError.MemberDataDisputed, leaving.Name) { Subject = leaving }
+            : null;
 
     /// <summary>Returns why etcd would not add a member now, after removing any entry that it has (etcdserver: mayAddMember).</summary>
     protected static string? WhyNotAdd(ClusterFacts facts, EtcdMember member)
@@ -109,7 +111,7 @@ internal sealed record AddMemberRequest(IReadOnlyList<EtcdMember> Targets, EtcdM
         return RestartRule.SettingRefusal(Added, EtcdManifest.Write(facts.Topology, Added), found: null)
             ?? QuorumRefusal(facts, new(EtcdQuorumAction.Add, []))
             ?? forcing
-            ?? DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: false);
+            ?? DataComparison.JoinRefusal(facts.View, facts.Data.Compared, isReplacement: false);
     }
 
     public override string? WhyNotReady(ClusterFacts facts)
@@ -223,7 +225,7 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
             return "the member's database or write-ahead log was deleted";
         }
 
-        bool isInconsistent = facts.Comparison.Any(row => row.Member?.Name == Member.Name && row.State == EtcdDataState.Inconsistent);
+        bool isInconsistent = facts.Data.Compared.Any(row => row.Member?.Name == Member.Name && row.State == EtcdDataState.Inconsistent);
         return isInconsistent || IsOnlyDissenter(facts) ? "the member's data differs from the data of the other members" : null;
     }
 
@@ -263,12 +265,12 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
         return facts.HostRefusal(facts.Topology.Members.Where(m => !ChangesHost || m != Member), NextStartRule.ForceNewCluster)
             ?? (ChangesHost ? null : facts.HostRefusal([Member], NextStartRule.WithNewManifest) ?? CaRefusal(facts))
             ?? NodeRefusal(facts, [Member])
-            ?? (IsOnlyDissenter(facts) ? null : DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: true))
+            ?? (IsOnlyDissenter(facts) ? null : DataComparison.JoinRefusal(facts.View, facts.Data.Compared, isReplacement: true))
             ?? (old is null ? null : facts.HostRefusal([Member], NextStartRule.ForRemoval) ?? QuorumRefusal(facts, Removal));
     }
 
     public override string? WhyNotReady(ClusterFacts facts) => MissingLocks(facts)
-        ?? (ChangesHost ? null : MissingTargets(facts) ?? WrongName(facts))
+        ?? (ChangesHost ? null : MissingTargets(facts))
         ?? (NeedsOnlyPromotion(facts) ? null : WhyNotAdd(facts, Member))
         ?? (MemberListRule.Find(facts.Quorum, Member) is null ? null : Unsafe(facts, Removal));
 
@@ -281,10 +283,6 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
         IReadOnlyList<IReadOnlyList<EtcdMember>> sides = facts.Data.DisputedSides;
         return sides.Count == 2 && sides.Any(side => side.SequenceEqual([Member])) && sides.Any(side => side.Count >= facts.Majority);
     }
-
-    // The preflight would refuse.
-    private string? WrongName(ClusterFacts facts)
-        => facts.Causes.Has(EtcdFindingId.DnsNameWrong, Member) ? $"{Member.DnsName} must first resolve to {Member.Address}" : null;
 
     // During a rotation, a host that was down can still have the CA of an earlier phase.
     private EtcdHostException? CaRefusal(ClusterFacts facts)

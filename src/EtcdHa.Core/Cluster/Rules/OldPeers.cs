@@ -37,7 +37,8 @@ internal sealed record OldPeer(string Address, MemberUrl? Url, string Source)
 internal static class OldPeers
 {
     /// <summary>Returns each address once. Loopback URLs, and the members of another cluster's snapshot, are left out.</summary>
-    public static IReadOnlyList<OldPeer> Of(ClusterFacts facts, RestoreRequest request)
+    /// <param name="staged">The topology in the staging folder; null unless it is of this cluster.</param>
+    public static IReadOnlyList<OldPeer> Of(ClusterFacts facts, RestoreRequest request, EtcdTopology? staged)
     {
         if (request.IsCopy)
         {
@@ -45,7 +46,7 @@ internal static class OldPeers
         }
 
         // The members that -SingleMember drops are in the topology, so the restore has its own checks for them.
-        IEnumerable<OldPeer> named = [.. InTopologies(facts, request), .. InSnapshot(facts, request), .. OnHosts(facts)];
+        IEnumerable<OldPeer> named = [.. InTopologies(facts, request, staged), .. InSnapshot(facts, request), .. OnHosts(facts)];
         return
         [
             .. from peer in named
@@ -74,10 +75,10 @@ internal static class OldPeers
     }
 
     // If the operator has edited the addresses in the topology file, only the staging folder still lists the old hosts.
-    private static IEnumerable<OldPeer> InTopologies(ClusterFacts facts, RestoreRequest request)
+    private static IEnumerable<OldPeer> InTopologies(ClusterFacts facts, RestoreRequest request, EtcdTopology? staged)
     {
         EtcdTopology original = request.Original ?? facts.Topology;
-        return from topology in new[] { original, facts.Staged.Topology }.OfType<EtcdTopology>()
+        return from topology in new[] { original, staged }.OfType<EtcdTopology>()
                from member in topology.Members
                select new OldPeer(MemberUrl.Parse(member.PeerUrl(topology))! with { Host = member.Address }, "the earlier topology")
                {

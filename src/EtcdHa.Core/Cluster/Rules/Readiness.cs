@@ -8,7 +8,9 @@ internal static class Readiness
 {
     extension(ClusterFacts facts)
     {
-        /// <summary>Whether a majority of the hosts can be locked. Every command that stops, starts or replaces members needs this.</summary>
+        /// <summary>
+        /// Whether a majority of the hosts can be locked. Every command that stops, starts or replaces members needs this.
+        /// </summary>
         public bool CanLock => QuorumRule.IsMajority(facts.Topology.Members.Count(facts.CanChange), facts.Topology.Members.Count);
 
         /// <summary>Whether all members are healthy voters whose hosts can be changed.</summary>
@@ -16,7 +18,9 @@ internal static class Readiness
             && facts.Topology.Members.All(facts.CanChange)
             && facts.Quorum.Members.All(entry => entry.Member is not null && entry.ServingState == EtcdServingState.Serving);
 
-        /// <summary>Checks whether a command can lock and change the member's host. Hosts that were skipped are assumed to be usable.</summary>
+        /// <summary>
+        /// Checks whether a command can lock and change the member's host. Hosts that were skipped are assumed to be usable.
+        /// </summary>
         public bool CanChange(EtcdMember member)
             => facts.AreHostsSkipped || (facts.HostOf(member) is { HasLeftControlPlane: false } && !facts.IsForeign(member));
 
@@ -36,7 +40,8 @@ internal static class Readiness
 
         /// <summary>Applies the quorum rule as if the cluster had been stable for long enough.</summary>
         public EtcdQuorumDecision Decide(Disruption disruption)
-            => QuorumRule.Decide(disruption with { DivergentMembers = DataComparison.Divergent(facts.Comparison) }, facts.View, TimeSpan.Zero);
+            => QuorumRule.Decide(
+                disruption with { DivergentMembers = DataComparison.Divergent(facts.Data.Compared) }, facts.View, TimeSpan.Zero);
 
         /// <summary>Checks that the quorum guard would wait for nothing but an election before a disruption.</summary>
         public bool Allows(Disruption disruption)
@@ -51,7 +56,9 @@ internal static class Readiness
             return !isServing || facts.Allows(new(EtcdQuorumAction.Restart, member) { NeedsKubelet = false });
         }
 
-        /// <summary>Applies a check to the members' hosts, and returns the first error. Hosts that are down or foreign are skipped.</summary>
+        /// <summary>
+        /// Applies a check to the members' hosts, and returns the first error. Hosts that are down or foreign are skipped.
+        /// </summary>
         public EtcdHostException? HostRefusal(IEnumerable<EtcdMember> members, NextStartRule.Check check)
         {
             foreach (HostFacts host in members.Select(facts.HostOf).OfType<HostFacts>())

@@ -87,6 +87,13 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
 
     public override ChangeScope Scope => ChangesHosts ? ChangeScope.Installation : ChangeScope.Pod;
 
+    /// <summary>A restore that EtcdHa runs itself probes the lost members with the old peers, and again before it replaces data.</summary>
+    public override FactParts PartsFor(EtcdTopology topology)
+    {
+        FactParts parts = base.PartsFor(topology) | FactParts.OutageWaits;
+        return ManagerRule.Allows(topology, this) ? parts : parts | FactParts.Unreachable;
+    }
+
     public EtcdMember[] RestoredMembers(EtcdTopology topology)
         => [.. topology.Members.Where(m => OnlyMember is null || m.Name == OnlyMember)];
 
@@ -122,7 +129,7 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
         return RestoreRule.AnsweringRefusal(facts.Topology, [.. lost.Where(one => IsStoppedBy(one.Member, one.State))]);
 
         UnreachableState StateOf(EtcdMember member)
-            => facts.Answers(member) ? UnreachableState.Answering : facts.UnreachableStates.GetValueOrDefault(member.Name);
+            => facts.Answers(member) ? UnreachableState.Answering : RestoreRule.StateOf(facts, member);
     }
 
     /// <summary>An open port may belong to another program. The operator confirms that by naming the address as lost.</summary>
@@ -146,10 +153,10 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
         long? size = snapshot?.DatabaseSize;
         if (size is null && survivor is not null && pending.Contains(survivor))
         {
-            size = survivor.UsedBytes ?? facts.View.Find(survivor.Member)?.Health?.DbSize;
+            size = survivor.Summary.Size ?? facts.View.Find(survivor.Member)?.Health?.DbSize;
         }
 
-        int? minor = EtcdImage.MinorOf(snapshot?.StorageVersion ?? snapshot?.ClusterVersion) ?? survivor?.DataMinor;
+        int? minor = EtcdImage.MinorOf(snapshot?.StorageVersion ?? snapshot?.ClusterVersion) ?? survivor?.Summary.Minor;
 
         // The procedure checks the image of a stacked node again when it has read the manifest that a restore has moved away.
         bool isStacked = facts.Topology.ManagedBy == EtcdManager.Kubeadm;

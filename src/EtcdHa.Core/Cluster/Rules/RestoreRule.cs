@@ -72,6 +72,13 @@ internal static class RestoreRule
             : null;
     }
 
+    /// <summary>Returns what is known about a member whose host cannot be reached.</summary>
+    public static UnreachableState StateOf(ClusterFacts facts, EtcdMember member) => facts.UnreachableStates switch
+    {
+        IReadOnlyDictionary<string, UnreachableState> states => states.GetValueOrDefault(member.Name),
+        NotRequested or Failed => UnreachableState.Gone,
+    };
+
     /// <summary>Returns an error if there are members whose hosts cannot be reached, but whose etcd may run; otherwise null.</summary>
     /// <param name="running">See <see cref="RestoreRequest.IsStoppedBy"/>.</param>
     public static EtcdClusterException? AnsweringRefusal(

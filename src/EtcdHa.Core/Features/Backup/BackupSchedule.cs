@@ -46,9 +46,9 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>Returns the state of the scheduled backups; null if neither the topology nor a host has a schedule.</summary>
-    public static EtcdBackupSchedule? Of(ClusterFacts facts)
+    public static EtcdBackupSchedule? Of(ClusterFacts facts, Func<EtcdMember, BackupTimerState?> timerOf)
     {
-        IEnumerable<EtcdBackupScheduleHost> rows = facts.Topology.Members.Select(member => facts.HostOf(member)?.BackupTimer is { } timer
+        IEnumerable<EtcdBackupScheduleHost> rows = facts.Topology.Members.Select(member => timerOf(member) is { } timer
             ? Row(member, timer, facts.Now)
             : new(member, EtcdBackupScheduleState.Unknown, facts.HostErrors.GetValueOrDefault(member.Name, "no answer")));
         EtcdBackupSchedule schedule = new() { Topology = facts.Topology, Time = facts.Now, Hosts = [.. rows] };

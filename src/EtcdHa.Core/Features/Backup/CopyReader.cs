@@ -18,19 +18,16 @@ internal static class CopyReader
     private const string NotRead = "it was not read. To verify it, name this file in -BackupPath";
 
     /// <summary>Lists the files without reading them.</summary>
-    public static ClusterFacts Listing(ClusterFacts facts, IEnumerable<string> files) => facts with
-    {
-        UnusableFiles =
-        [
-            .. files.Where(SnapshotSearch.HasSnapshotName).Concat(new StagingFolder(facts.Staged.Path).Snapshots.List()).Distinct()
-                .Except(facts.Snapshots.Select(saved => saved.Content.Path)).Select(path => new UnusableFile(path, NotRead)),
-        ],
-    };
+    public static UnusableFile[] List(ClusterFacts facts, IEnumerable<string> files) =>
+    [
+        .. files.Where(SnapshotSearch.HasSnapshotName).Concat(new StagingFolder(facts.Staged.Path).Snapshots.List()).Distinct()
+            .Except(facts.Snapshots.Select(saved => saved.Content.Path)).Select(path => new UnusableFile(path, NotRead)),
+    ];
 
     /// <param name="files">Files that may be snapshots, whatever their names.</param>
     /// <param name="readsUndo">Whether to read the last snapshot from before a risky change, which can be newer than every backup.</param>
-    public static ClusterFacts WithFiles(
-        ClusterFacts facts, IReadOnlyList<string> files, bool readsUndo, CancellationToken cancellationToken)
+    public static T WithFiles<T>(T facts, IReadOnlyList<string> files, bool readsUndo, CancellationToken cancellationToken)
+        where T : ClusterFacts
     {
         List<SavedSnapshot> usable = [];
         List<UnusableFile> unusable = [];
@@ -47,22 +44,50 @@ internal static class CopyReader
             }
         }
 
-        facts = Listing(facts with { Snapshots = [.. facts.Snapshots, .. usable] }, files);
-        return facts with { UnusableFiles = [.. unusable.UnionBy(facts.UnusableFiles, file => file.Path)] };
+        facts = facts with { Snapshots = [.. facts.Snapshots, .. usable] };
+        return facts with { UnusableFiles = [.. unusable.UnionBy(List(facts, files), file => file.Path)] };
     }
 
-    public static async Task<ClusterFacts> WithDatabasesAsync(
-        ClusterFacts facts, ClusterHosts hosts, Func<OtherDatabase, bool> isWanted, CancellationToken cancellationToken)
+    public static async Task<T> WithDatabasesAsync<T>(
+        T facts, ClusterHosts hosts, Func<OtherDatabase, bool> isWanted, CancellationToken cancellationToken)
+        where T : ClusterFacts
     {
-        ClusterFacts withContent = facts with { Hosts = await Task.WhenAll(facts.Hosts.Select(ReadAsync)) };
-        return await ForeignDatabases.IdentifyAsync(withContent, hosts, cancellationToken);
+        return facts with { Hosts = await Task.WhenAll(facts.Hosts.Select(ReadAsync)) };
 
         async Task<HostFacts> ReadAsync(HostFacts host)
         {
             string[] paths = [.. host.OtherDatabases.Where(isWanted).Take(MaxDatabases).Select(database => database.Path)];
-            OtherDatabase[] read =
-                await OtherDatabase.ReadAsync(hosts, host.Member, paths, facts.Data.IsUnmarked ? null : facts.Identity.Uid, cancellationToken);
-            return host with { OtherDatabases = [.. read.UnionBy(host.OtherDatabases, database => database.Path)] };
+            string? uid = facts.Data.IsUnmarked ? null : facts.Identity.Uid;
+            OtherDatabase[] read = await OtherDatabase.ReadAsync(hosts, host.Member, paths, uid, cancellationToken);
+            List<OtherDatabase> databases = [];
+            foreach (OtherDatabase database in read.UnionBy(host.OtherDatabases, database => database.Path))
+            {
+                databases.Add(MayBeForeign(facts, database) ? await IdentifyAsync(host, database) : database);
+            }
+
+            return host with { OtherDatabases = databases };
         }
+
+        // Another cluster, such as a drill, may have left the data. Usually there is none to read.
+        async Task<OtherDatabase> IdentifyAsync(HostFacts host, OtherDatabase database)
+        {
+            string? uid = await hosts.QueryIfReachableAsync(host.Member, StoredUid.Query(database.Path), cancellationToken);
+            return string.IsNullOrEmpty(uid) ? database : database with { Content = database.Content! with { ClusterUid = uid } };
+        }
+    }
+
+    /// <summary>
+    /// Checks whether a database's own UID may decide about it. Whoever can write a value can forge that UID, so it never disowns data that
+    /// has, or may have, one of the cluster's IDs.
+    /// </summary>
+    internal static bool MayBeForeign(ClusterFacts facts, OtherDatabase database)
+    {
+        if (database is not { Content: not null, ClusterId: { } id } || facts.Identity.Uid is null || facts.Data.IsUnmarked)
+        {
+            return false;
+        }
+
+        bool isInHistory = facts.History.Current?.Lineage.Any(timeline => timeline.ClusterId == id) == true;
+        return !isInHistory && !facts.Identity.ClusterIds.Contains(id);
     }
 }

@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.Queries;

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Kubeadm;
 
 namespace EtcdHa.Core.Features.ControlPlane;

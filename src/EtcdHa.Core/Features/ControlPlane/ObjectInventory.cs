@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Snapshots;
 
 namespace EtcdHa.Core.Features.ControlPlane;

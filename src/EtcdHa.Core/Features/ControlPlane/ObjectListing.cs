@@ -1,6 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Transport.Shell;
 

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.Sessions;

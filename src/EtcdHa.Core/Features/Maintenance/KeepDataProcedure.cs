@@ -39,7 +39,7 @@ internal sealed class KeepDataProcedure(ClusterContext context, KeepDataRequest 
             notes.Add("Backups: the backups from before the loss stay, and can still be restored by their file names.");
         }
 
-        if (state.Kubernetes?.WithoutKubeadmSince is { } created)
+        if (KeepDataRequest.EmptiedAt(state) is { } created)
         {
             phases.Add(new("record-kept-data", "Record that the data without kubeadm's objects is wanted")
             {
@@ -72,7 +72,7 @@ internal sealed class KeepDataProcedure(ClusterContext context, KeepDataRequest 
     private async Task KeepAsync(TimelineBreak broken, CancellationToken cancellationToken)
     {
         ClusterFacts facts = Context.Facts;
-        bool hasKey = facts.UidKeys.Values.All(facts.History.HasOwnUid);
+        bool hasKey = facts.Data.Keys.Values.All(facts.History.HasOwnUid);
 
         // The records come first. A key without them would look as if the data from before the break were back.
         ClusterRecord record = new(broken.Timeline.Keep(), Topology.ClusterUid!, broken.Revision) { HasUidKey = hasKey };

@@ -1,7 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Text;
@@ -312,7 +311,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 throw new EtcdHostException(EtcdError.HostDataInUse, session.HostName, owner.Name) { Subject = owner };
             }
 
-            HostFacts host = await MemberRemover.InspectAsync(session, Topology, Member, cancellationToken);
+            RemovableHost host = await MemberRemover.InspectAsync(session, Topology, Member, cancellationToken);
             return await MemberRemover.RemoveAsync(
                 session, Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, onlyData: !Uninstalls(isLeaving));
         }

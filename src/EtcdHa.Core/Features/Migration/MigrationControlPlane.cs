@@ -1,6 +1,5 @@
 using System.Net;
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubeadm;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
@@ -113,7 +112,7 @@ internal sealed record OldMember(ClusterContext Context, EtcdMember Member, Host
                 """, cancellationToken);
         }
 
-        HostFacts host = await MemberRemover.InspectAsync(Session, Topology, Member, cancellationToken);
+        RemovableHost host = await MemberRemover.InspectAsync(Session, Topology, Member, cancellationToken);
         await MemberRemover.RemoveAsync(
             Session, Topology, host, Context.Settings.StopTimeout, Context.Log, cancellationToken, onlyData: true);
     }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
@@ -436,7 +435,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await context.Hosts.ProbeSilentAsync(cancellationToken);
         OldHosts old = await Inspector.OldHostsNowAsync(state, cancellationToken);
         old.RequireGone(request.Original ?? context.Topology, context.StagingPath);
-        RestoreState now = state with { Hosts = await Inspector.ObserveHostsAsync(cancellationToken) };
+        RestoreState now = state with { Facts = await Inspector.ObserveHostsAsync(cancellationToken) };
         if (request.RollsBack)
         {
             // The operator has allowed stopping members that serve, so members that wait for a quorum need not answer the guard.
@@ -450,14 +449,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return cluster;
         }
 
-        // The log no longer shows the damage just after the kubelet has restarted the container. This restore's record has replaced
-        // that of an earlier restore, which shows that its data has never run.
-        Dictionary<string, HostFacts> judged = now.Hosts.Values
-            .Select(host => state.Hosts.GetValueOrDefault(host.Member.Name) is { } before
-                ? host with { LogsDamage = host.IsDamaged || before.IsDamaged, Restore = before.Restore ?? host.Restore }
-                : host)
-            .ToDictionary(host => host.Member.Name);
-        ClusterView? view = await Checks.RequireQuorumLostAsync(now with { Hosts = judged }, cancellationToken);
+        ClusterView? view = await Checks.RequireQuorumLostAsync(now, planned: state, cancellationToken);
         EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).Etcd
             is { IsRunning: true } or { IsKubeletRunning: true, Manifest: not null })];
         if (running.Length > 0)
@@ -473,7 +465,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     private async Task StopAsync(HostSession session, MemberTarget target, ClusterView? view, CancellationToken cancellationToken)
     {
-        HostFacts host = await MemberRemover.InspectAsync(session, target.Topology, target.Member, cancellationToken);
+        RemovableHost host = await MemberRemover.InspectAsync(session, target.Topology, target.Member, cancellationToken);
         bool isHealthy = view?.IsHealthy(target.Member) == true;
         bool isIdle = !isHealthy && host.Etcd.IsRunning && await IsIdleAsync(target, view, cancellationToken);
         await MemberRemover.StopAsync(
@@ -502,7 +494,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             .FirstOrDefault(recorded => recorded.ArePlausible);
         if (_revisions is null)
         {
-            RestoreState now = state with { Databases = await Inspector.ReadDatabasesAsync(state.Hosts.Values, cancellationToken) };
+            RestoreState now = state with { Facts = await Inspector.ReadDatabasesAsync(state.Facts, cancellationToken) };
             long newest = Math.Max(state.NewestKnownRevision, now.NewestRevisionOf(state.Members));
             _revisions = RestoreRevisions.After(newest, context.Clock.GetUtcNow());
         }

@@ -1,9 +1,9 @@
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.Records;

@@ -15,23 +15,14 @@ internal sealed class NewerCopies(ClusterFacts facts, RestoreRequest request)
 
     /// <summary>Reads the copies on the hosts, in the staging folder and next to the snapshot.</summary>
     public static async Task<NewerCopies> ReadAsync(
-        ClusterContext context, ClusterFacts known, RestoreRequest request, RestoreState state, CancellationToken cancellationToken)
+        ClusterContext context, RestoreRequest request, RestoreState state, CancellationToken cancellationToken)
     {
         string? folder = Path.GetDirectoryName(request.SnapshotPath);
         IReadOnlyList<EtcdBackup> backups = folder is null ? [] : BackupFiles.FindIn(folder);
-        ClusterFacts facts = known with
-        {
-            Hosts = [.. state.Hosts.Values.OrderBy(host => host.Member.Name).Select(WithPosition)],
-            Backups = backups,
-            BackupFolder = folder,
-            Snapshots = state.Source.Content is { } content ? [new(content, state.Source.Backup)] : [],
-        };
-
+        ClusterFacts facts = state.Facts.WithFiles(backups, state.Facts.Snapshots);
         string[] files = folder is null ? [] : [.. SnapshotSearch.OthersIn([folder], backups).Where(IsWorthVerifying)];
         facts = await CopyReader.WithDatabasesAsync(facts, context.Hosts, _ => true, cancellationToken);
         return new(CopyReader.WithFiles(facts, files, readsUndo: true, cancellationToken), request);
-
-        HostFacts WithPosition(HostFacts host) => host with { Position = state.DatabaseOf(host.Member).Position };
 
         bool IsWorthVerifying(string file)
         {

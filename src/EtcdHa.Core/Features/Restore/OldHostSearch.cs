@@ -46,8 +46,10 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
             return OldHosts.None;
         }
 
-        ClusterFacts facts = KnownFacts();
-        IReadOnlyList<OldPeer> named = OldPeers.Of(facts, request);
+        ClusterFacts facts = state.Facts;
+        EtcdTopology? staged = StagedTopology.Find(context.StagingPath);
+        bool isOwn = staged is not null && TopologyComparison.IsSameCluster(staged, Original);
+        IReadOnlyList<OldPeer> named = OldPeers.Of(facts, request, isOwn ? staged : null);
         OldPeer[] peers = [.. named.Concat(await HintsAsync(facts, cancellationToken)).DistinctBy(peer => peer.Address)];
         OldPeer[] lost = [.. context.Topology.Members.Where(member => !state.Hosts.ContainsKey(member.Name)).Select(AsLost)];
         if (peers.Length == 0 && lost.Length == 0)
@@ -113,19 +115,6 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         => new(context, new EtcdHealthClient(), state.Members[0], await CredentialsAsync(cancellationToken));
 
     private ClusterIdentity WithSavedCa(ClusterIdentity cluster) => cluster with { Cas = [.. cluster.Cas, .. SavedCa?.Fingerprints ?? []] };
-
-    private ClusterFacts KnownFacts()
-    {
-        EtcdTopology? staged = StagedTopology.Find(context.StagingPath);
-        bool isOwn = staged is not null && TopologyComparison.IsSameCluster(staged, Original);
-        ClusterFacts facts = context.Guard?.Facts ?? new(context.Topology, new(context.StagingPath), [], context.Clock.GetUtcNow());
-        return facts with
-        {
-            Hosts = [.. state.Hosts.Values.Select(host => host with { StoredMembers = state.DatabaseOf(host.Member).Members })],
-            Staged = facts.Staged with { Topology = isOwn ? staged : null },
-            Snapshots = state.Source.Content is { } content ? [new(content, state.Source.Backup)] : [],
-        };
-    }
 
     // The hints matter only if no database has a list with other members.
     private async Task<IEnumerable<OldPeer>> HintsAsync(ClusterFacts facts, CancellationToken cancellationToken)

@@ -44,7 +44,8 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
     /// <summary>Checks that a restore without -Rollback is necessary: the cluster has lost its quorum, and cannot regain it.</summary>
     /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumUndetermined</c>, <c>QuorumRecoverable</c>.</exception>
     /// <returns>The result of <see cref="ObserveAsync"/> that was checked.</returns>
-    public async Task<ClusterView?> RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
+    /// <param name="planned">The earlier state from which the restore was planned; null while it is planned.</param>
+    public async Task<ClusterView?> RequireQuorumLostAsync(RestoreState state, RestoreState? planned, CancellationToken cancellationToken)
     {
         ClusterView? now = await ObserveAsync(state, cancellationToken);
         if (now is { IsTooSlow: true })
@@ -55,14 +56,23 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
             };
         }
 
-        IEnumerable<HostFacts> intact =
-            state.ToStop.Where(m => !state.IsRestored(m)).Select(m => state.Hosts[m.Name]).Where(host => !host.IsDamaged);
+        IEnumerable<HostFacts> intact = state.ToStop.Where(m => !state.IsRestored(m)).Select(AsJudged).Where(host => !host.IsDamaged);
         if (RestoreRule.Refusal(context.Topology, now?.Quorum.HasQuorum == true, intact, state.SurvivorVoters) is { } refusal)
         {
             throw refusal;
         }
 
         return now;
+
+        // The log no longer shows the damage just after the kubelet has restarted the container. This restore's record has replaced
+        // that of an earlier restore, which shows that its data has never run.
+        HostFacts AsJudged(EtcdMember member)
+        {
+            HostFacts host = state.Hosts[member.Name];
+            return planned?.Facts.HostOf(member) is { } before
+                ? host with { LogsDamage = host.IsDamaged || before.IsDamaged, Restore = before.Restore ?? host.Restore }
+                : host;
+        }
     }
 
     /// <summary>Applies <see cref="RestoreRequest.DataRefusal"/> to the source and the hosts, and checks the workstation's disk.</summary>
@@ -90,8 +100,6 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
         HostFacts AsPlanned(EtcdMember member) => state.Hosts[member.Name] with
         {
             Restore = state.RecordOf(member),
-            UsedBytes = member == state.Source.Survivor ? state.DatabaseSize : null,
-            DataMinor = member == state.Source.Survivor ? state.SurvivorMinor : null,
             Etcd = state.Hosts[member.Name].Etcd with { Manifest = state.Manifests.GetValueOrDefault(member.Name)?.Text, Stopped = null },
         };
     }

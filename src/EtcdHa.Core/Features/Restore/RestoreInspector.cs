@@ -7,10 +7,12 @@ using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Ssh.Connections;
@@ -32,6 +34,15 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
 
     private long? _newestKnown;
     private NewerCopies? _copies;
+
+    private FactCollector Collector => field ??= new(
+        context.Topology, context.StagingPath, context.Hosts, context.Etcd,
+        new(context.Settings.ThrottleLimit)
+        {
+            NeedsHost = member => !request.LostMembers.Contains(member.Name),
+            ReadHost = ReadUsableHostAsync,
+        },
+        context.Clock);
 
     /// <summary>Opens the snapshot or the surviving member, and inspects the hosts.</summary>
     /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>, <c>SnapshotRejected</c>, <c>RestoreHostUnreachable</c>,
@@ -79,19 +90,18 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         EtcdTopology topology, RestoreCa ca, Task<RestoreSource> opening, CancellationToken cancellationToken)
     {
         // Verify the snapshot while the hosts are inspected. If both fail, report the snapshot, regardless of which failed first.
-        Task<IReadOnlyDictionary<string, HostFacts>> hosts = ObserveHostsAsync(cancellationToken);
-        Task<Dictionary<string, DatabaseSummary>> databases = ReadDatabasesAfterAsync();
-        await Task.WhenAll(opening, hosts, databases).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Task<ClusterFacts> collecting = CollectAsync();
+        await Task.WhenAll(opening, collecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         RestoreSource source = await opening;
         EtcdTopology desired = request.OnlyMember is { } only
             ? topology.Without([.. topology.Members.Where(m => m.Name != only)])
             : topology;
         string token = InitialClusterToken.New(RandomNumberGenerator.GetBytes);
         var origin = new RestoreOrigin(context, request, source);
-        var state = new RestoreState(Bootstrapped(desired, token, origin.Uid), source, ca, await hosts)
+        ClusterFacts facts = (await collecting).WithFiles(backups: null, source.Content is { } read ? [new(read, source.Backup)] : []);
+        var state = new RestoreState(Bootstrapped(desired, token, origin.Uid), source, ca, facts)
         {
             Dropped = [.. topology.Members.Except(desired.Members)],
-            Databases = await databases,
         };
 
         // An interrupted restore of this snapshot has passed the check, and may have changed the topology's addresses since.
@@ -119,8 +129,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         await Task.WhenAll(completing, running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return (await completing, await running);
 
-        async Task<Dictionary<string, DatabaseSummary>> ReadDatabasesAfterAsync()
-            => await ReadDatabasesAsync((await hosts).Values, cancellationToken);
+        async Task<ClusterFacts> CollectAsync() => await ReadDatabasesAsync(await ObserveHostsAsync(cancellationToken), cancellationToken);
     }
 
     // Adds the manifests, the other copies of the data, the old hosts, and what follows from them.
@@ -129,9 +138,9 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     {
         state = await WithManifestsAsync(WithSizes(state), cancellationToken);
         EtcdClusterException? sourceRefusal = null;
-        if (!request.IsCopy && !isResumed && context.Guard is { } guard)
+        if (!request.IsCopy && !isResumed && context.Guard is not null)
         {
-            _copies ??= await NewerCopies.ReadAsync(context, guard.Facts, request, state, cancellationToken);
+            _copies ??= await NewerCopies.ReadAsync(context, request, state, cancellationToken);
             sourceRefusal = _copies.Refusal();
         }
 
@@ -279,17 +288,6 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         return RestoreSource.Of(_snapshot, request, cancellationToken);
     }
 
-    /// <summary>Reads <see cref="RestoreState.Databases"/>.</summary>
-    public async Task<Dictionary<string, DatabaseSummary>> ReadDatabasesAsync(
-        IEnumerable<HostFacts> hosts, CancellationToken cancellationToken)
-    {
-        string path = HostDatabase.PathOf(context.Topology);
-        EtcdMember[] members = [.. hosts.Where(host => host.Data.HasMember).Select(host => host.Member)];
-        DatabaseSummary[] found =
-            await Task.WhenAll(members.Select(member => HostDatabase.SummaryAsync(context.Hosts, member, path, cancellationToken)));
-        return members.Select(member => member.Name).Zip(found).ToDictionary();
-    }
-
     private static RestoreState WithSizes(RestoreState state)
     {
         if (state.Source.Survivor is not { } survivor || !state.Pending.Contains(survivor))
@@ -301,43 +299,49 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         return state with
         {
             DatabaseSize = database.Size ?? 0,
-            SurvivorMinor = database.Minor,
             SurvivorVoters = database.Members?.Current.Count(m => !m.IsLearner) ?? 0,
         };
     }
 
     /// <exception cref="EtcdClusterException"><c>RestoreHostUnreachable</c>: a host that is not named as lost does not answer.</exception>
-    public async Task<IReadOnlyDictionary<string, HostFacts>> ObserveHostsAsync(CancellationToken cancellationToken)
+    public async Task<ClusterFacts> ObserveHostsAsync(CancellationToken cancellationToken)
     {
-        const FactParts Parts = FactParts.Hosts | FactParts.DiskSpace | FactParts.Kubelet | FactParts.Restore | FactParts.Copies;
-        EtcdTopology topology = context.Topology;
-        var found = new ConcurrentDictionary<string, HostFacts>(StringComparer.Ordinal);
-        var unreachable = new ConcurrentDictionary<string, Exception>(StringComparer.Ordinal);
-        RunEvents events = context.Events with { HostFailed = (member, error) => unreachable[member.Name] = error };
-        await context.With(events).ForEachHostAsync(
-            topology.Members,
-            async (member, token) =>
-            {
-                context.Events.Progress(member, "Inspecting");
-                HostSession session = await (request.LostMembers.Contains(member.Name)
-                    ? context.Hosts.OpenUnlessSilentAsync(member, token)
-                    : context.Hosts.OpenAsync(member, token));
-                HostFacts host = await session.QueryAsync(HostFacts.Query(topology, member, Parts), token);
-                if (host.HasLeftControlPlane)
-                {
-                    throw new EtcdHostException(EtcdError.NodeNotStacked, session.HostName, member) { Subject = member };
-                }
-
-                found[member.Name] = host;
-            },
-            cancellationToken);
-        string[] unnamed = [.. unreachable.Keys.Except(request.LostMembers).Order(StringComparer.Ordinal)];
-        if (unnamed.Length > 0)
+        const FactParts Parts = FactParts.Hosts | FactParts.DiskSpace | FactParts.Kubelet | FactParts.Damage | FactParts.Copies;
+        foreach (EtcdMember member in context.Topology.Members)
         {
-            throw UnreachableError(unnamed, [.. unnamed.Select(name => unreachable[name])]);
+            context.Events.Progress(member, "Inspecting");
         }
 
-        return found;
+        ClusterFacts known = context.Guard?.Facts ?? new(context.Topology, new(context.StagingPath), [], context.Clock.GetUtcNow());
+        (ClusterFacts facts, Inspection[] inspections) = await Collector.ReinspectAsync(known, Parts, cancellationToken);
+        Inspection[] unnamed =
+        [
+            .. inspections.Where(one => one.Error is not null && !request.LostMembers.Contains(one.Member.Name))
+                .OrderBy(one => one.Member.Name, StringComparer.Ordinal),
+        ];
+        if (unnamed.Length > 0)
+        {
+            throw UnreachableError([.. unnamed.Select(one => one.Member.Name)], [.. unnamed.Select(one => one.Error!)]);
+        }
+
+        return facts;
+    }
+
+    /// <inheritdoc cref="FactCollector.AddDatabasesAsync"/>
+    public Task<ClusterFacts> ReadDatabasesAsync(ClusterFacts facts, CancellationToken cancellationToken)
+        => Collector.AddDatabasesAsync(facts, cancellationToken);
+
+    // A node that has left the control plane must not get a member again, so it counts as a host that cannot be used.
+    private static async Task<HostFacts> ReadUsableHostAsync(
+        HostSession session, EtcdMember member, HostQuery<HostFacts> query, CancellationToken cancellationToken)
+    {
+        HostFacts host = await session.QueryAsync(query, cancellationToken);
+        if (host.HasLeftControlPlane)
+        {
+            throw new EtcdHostException(EtcdError.NodeNotStacked, session.HostName, member) { Subject = member };
+        }
+
+        return host;
     }
 
     // A host with an unknown key, or one that wants a sudo password, is not lost. Its own error has the remedy.

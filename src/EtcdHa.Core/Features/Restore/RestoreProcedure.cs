@@ -234,7 +234,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
 
         try
         {
-            await Restore.Checks.RequireQuorumLostAsync(state, cancellationToken);
+            await Restore.Checks.RequireQuorumLostAsync(state, planned: null, cancellationToken);
         }
         catch (EtcdClusterException e) when (e.Id == EtcdError.ClusterHasQuorum)
         {

@@ -1,6 +1,6 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Features.ControlPlane;
 
 namespace EtcdHa.Core.Features.Restore;
 

@@ -13,27 +13,23 @@ namespace EtcdHa.Core.Features.Restore;
 /// <summary>The progress of a restore, as determined by inspecting the members' hosts.</summary>
 /// <param name="Desired">The restored cluster's topology. Its initial-cluster-token and cluster ID are new, unless an interrupted
 /// restore is resumed.</param>
-/// <param name="Hosts">The hosts that can be reached, by member name.</param>
-internal sealed record RestoreState(
-    EtcdTopology Desired, RestoreSource Source, RestoreCa Ca, IReadOnlyDictionary<string, HostFacts> Hosts)
+/// <param name="Facts">Has the hosts that can be reached, and the source.</param>
+internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, RestoreCa Ca, ClusterFacts Facts)
 {
+    /// <summary>The hosts that can be reached, by member name.</summary>
+    public IReadOnlyDictionary<string, HostFacts> Hosts => Facts.Hosts.ToDictionary(host => host.Member.Name);
+
     /// <summary>Whether the restore rolls back a cluster that has a quorum.</summary>
     public bool IsLive { get; init; }
 
     /// <summary>The size of the database to restore, in bytes; 0 if it is unknown.</summary>
     public long DatabaseSize { get; init; }
 
-    /// <summary>The minor version of etcd that the survivor's data needs; null if it is unknown.</summary>
-    public int? SurvivorMinor { get; init; }
-
     /// <summary>The highest revision in the members' data, the records and the backups; 0 if none is known.</summary>
     public long NewestKnownRevision { get; init; }
 
     /// <summary>The number of voters that the data of the surviving member lists; 0 for a snapshot.</summary>
     public int SurvivorVoters { get; init; }
-
-    /// <summary>The databases of the hosts that have one, by member name.</summary>
-    public IReadOnlyDictionary<string, DatabaseSummary> Databases { get; init; } = new Dictionary<string, DatabaseSummary>();
 
     /// <summary>The manifests that the restore edits instead of replacing, by member name.</summary>
     public IReadOnlyDictionary<string, KeptManifest> Manifests { get; init; } = new Dictionary<string, KeptManifest>();
@@ -102,7 +98,7 @@ internal sealed record RestoreState(
         return (kept ?? Hosts[member.Name].Etcd.ManifestVersion, after);
     }
 
-    public DatabaseSummary DatabaseOf(EtcdMember member) => Databases.GetValueOrDefault(member.Name, DatabaseSummary.Unknown);
+    public DatabaseSummary DatabaseOf(EtcdMember member) => Facts.HostOf(member)?.Summary ?? DatabaseSummary.Unknown;
 
     /// <summary>Returns the highest revision in the source and in the members' data; 0 if none is known.</summary>
     public long NewestRevisionOf(IEnumerable<EtcdMember> members)

@@ -21,18 +21,23 @@ internal static class MemberRemover
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Inspects a host for <see cref="RemoveAsync"/> and <see cref="StopAsync"/>.</summary>
-    public static Task<HostFacts> InspectAsync(
+    public static async Task<RemovableHost> InspectAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
-        => session.QueryAsync(HostFacts.Query(topology, member, FactParts.Hosts | FactParts.Files), cancellationToken);
+    {
+        HostQuery<HostFacts> host = HostFacts.Query(topology, member);
+        HostQuery<IReadOnlyList<string>> files = RemovalPaths.Of(topology, member).ExistingQuery;
+        HostAnswer answer = await session.QueryAsync([host, files], cancellationToken);
+        return new(answer.Of(host), answer.Of(files));
+    }
 
     /// <summary>Checks whether a host has anything of its member to uninstall.</summary>
-    public static bool IsPresent(EtcdTopology topology, HostFacts host) => host.Etcd.IsRunning || host.Files.Count > 0
+    public static bool IsPresent(EtcdTopology topology, RemovableHost host) => host.Etcd.IsRunning || host.Files.Count > 0
         || host.KubeletUnit!.Arguments.Contains(RemovalPaths.Of(topology, host.Member).KubeletArgument);
 
     /// <summary>Unlike <see cref="IsPresent"/>, ignores the files that the guide's steps write before the manifest.</summary>
     public static bool HasEtcd(HostFacts host) => host.IsInstalled || !host.Etcd.IsEmpty;
 
-    public static bool HasBackupTimer(HostFacts host) => host.Files.Intersect(BackupUnits.Paths).Any();
+    public static bool HasBackupTimer(RemovableHost host) => host.Files.Intersect(BackupUnits.Paths).Any();
 
     /// <summary>Stops etcd, and renames the member's data directory, certificates and kubelet configuration.</summary>
     /// <param name="wait">How long to wait for etcd to exit after its manifest is removed.</param>
@@ -41,7 +46,7 @@ internal static class MemberRemover
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time. The manifest was put back, and no other file
     /// was moved.</exception>
     public static async Task<EtcdMemberRemoval> RemoveAsync(
-        HostSession session, EtcdTopology topology, HostFacts host, TimeSpan wait, OperationLog log,
+        HostSession session, EtcdTopology topology, RemovableHost host, TimeSpan wait, OperationLog log,
         CancellationToken cancellationToken, bool onlyData = false)
     {
         RemovalPaths paths = RemovalPaths.Of(topology, host.Member);
@@ -75,7 +80,7 @@ internal static class MemberRemover
     /// <param name="isIdle">Whether etcd has nothing left to save, so that it may be killed if its shutdown hangs.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, so the manifest was put back.</exception>
     public static async Task<IEnumerable<EtcdStepResult>> StopAsync(
-        HostSession session, EtcdTopology topology, HostFacts host, TimeSpan wait, OperationLog log,
+        HostSession session, EtcdTopology topology, RemovableHost host, TimeSpan wait, OperationLog log,
         CancellationToken cancellationToken, bool isHealthy = false, bool isIdle = false)
     {
         RemovalPaths paths = RemovalPaths.Of(topology, host.Member);

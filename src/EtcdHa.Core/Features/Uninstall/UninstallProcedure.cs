@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Text;
@@ -16,7 +15,7 @@ namespace EtcdHa.Core.Features.Uninstall;
 /// <summary>What was found on the hosts before their members are uninstalled.</summary>
 /// <param name="Hosts">The state of each member whose host could be inspected.</param>
 /// <param name="LeftOut">The hosts that could not be inspected, or that failed a safety check.</param>
-internal sealed record UninstallState(IReadOnlyList<HostFacts> Hosts, IReadOnlyList<Failure> LeftOut)
+internal sealed record UninstallState(IReadOnlyList<RemovableHost> Hosts, IReadOnlyList<Failure> LeftOut)
 {
     /// <summary>The quorum decision for stopping the members; null if none of them is running.</summary>
     public EtcdQuorumDecision? Effect { get; init; }
@@ -52,8 +51,8 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
 
     protected override ProcedurePlan Plan(UninstallState state)
     {
-        HostFacts[] present = [.. state.Hosts.Where(host => MemberRemover.IsPresent(Topology, host))];
-        HostFacts[] empty = [.. present.Where(host => Context.Guard?.MembersWithoutData.Contains(host.Member) == true)];
+        RemovableHost[] present = [.. state.Hosts.Where(host => MemberRemover.IsPresent(Topology, host))];
+        RemovableHost[] empty = [.. present.Where(host => Context.Guard?.MembersWithoutData.Contains(host.Member) == true)];
         string effect = state.Effect is null ? "" : $" ({state.EffectText})";
         string clients = state.ApiServers.Count == 0 ? "" : $", including the API servers at {string.Join(", ", state.ApiServers)}";
         bool leavesNothing = request.EndsCluster && state.LeftOut.Count == 0 && !state.MustKeepQuorum;
@@ -91,7 +90,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
             Lock = state.MustKeepQuorum ? null : token => Context.LockReachableAsync([.. present.Select(host => host.Member)], token),
         };
 
-        Phase Remove(string id, string description, HostFacts[] hosts) => new(id, description)
+        Phase Remove(string id, string description, RemovableHost[] hosts) => new(id, description)
         {
             Pending = [.. hosts.SelectMany(ChangesOf)],
             Apply = token => RemoveAsync(hosts, state.EffectText, token),
@@ -105,7 +104,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
             throw new EtcdClusterException(EtcdError.ClusterNameMismatch, ClusterName, Topology) { Subject = Topology };
         }
 
-        ConcurrentDictionary<EtcdMember, HostFacts> found = new();
+        ConcurrentDictionary<EtcdMember, RemovableHost> found = new();
         ConcurrentQueue<Failure> leftOut = [];
         await Context.With(Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) }).ForEachHostAsync(
             request.Targets, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
@@ -179,7 +178,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         return Task.CompletedTask;
     }
 
-    private EtcdPhaseChange[] ChangesOf(HostFacts host)
+    private EtcdPhaseChange[] ChangesOf(RemovableHost host)
     {
         RemovalPaths paths = RemovalPaths.Of(Topology, host.Member);
         return
@@ -194,11 +193,11 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         ];
     }
 
-    private async Task<HostFacts> InspectAsync(EtcdMember member, CancellationToken cancellationToken)
+    private async Task<RemovableHost> InspectAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         Context.Events.Progress(member, "Inspecting");
         HostSession session = await Context.Hosts.OpenAsync(member, cancellationToken);
-        HostFacts host = await MemberRemover.InspectAsync(session, Topology, member, cancellationToken);
+        RemovableHost host = await MemberRemover.InspectAsync(session, Topology, member, cancellationToken);
         if (NextStartRule.ForRemoval(session.HostName, Topology, member, host.Etcd) is { } refusal)
         {
             throw refusal;
@@ -207,7 +206,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         return host;
     }
 
-    private Task RemoveAsync(HostFacts[] hosts, string effect, CancellationToken cancellationToken) => Context.OnHostsAsync(
+    private Task RemoveAsync(RemovableHost[] hosts, string effect, CancellationToken cancellationToken) => Context.OnHostsAsync(
         hosts.Select(host => host.Member),
         async (member, session, token) =>
         {

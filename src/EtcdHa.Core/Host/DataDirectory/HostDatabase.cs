@@ -28,10 +28,11 @@ internal static class HostDatabase
         ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
         => ReadAsync(hosts, member, path, file => SnapshotContent.ReadMembers(file, cancellationToken), cancellationToken);
 
-    public static async Task<DatabaseSummary> SummaryAsync(
+    /// <summary>Returns null if the file could not be read at all.</summary>
+    public static async Task<DatabaseSummary?> SummaryAsync(
         ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
     {
-        return await ReadAsync(hosts, member, path, Read, cancellationToken) ?? DatabaseSummary.Unknown;
+        return await ReadAsync(hosts, member, path, Read, cancellationToken);
 
         DatabaseSummary Read(Stream file) => new(
             TryRead(() => SnapshotContent.ReadPosition(file, cancellationToken)),

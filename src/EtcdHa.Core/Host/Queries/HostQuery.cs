@@ -33,7 +33,11 @@ internal record HostQuery(string Script)
 }
 
 /// <summary>A query with the function that parses its output.</summary>
-internal sealed record HostQuery<T>(string Script, Func<HostAnswer, T> Read) : HostQuery(Script);
+internal sealed record HostQuery<T>(string Script, Func<HostAnswer, T> Read) : HostQuery(Script)
+{
+    /// <summary>Returns a query that asks the host nothing, and yields the default value, unless the condition holds.</summary>
+    public HostQuery<T?> If(bool applies) => applies ? new("", answer => answer.Of(this)) { Needs = [this] } : new("", _ => default);
+}
 
 /// <summary>A host's response to one batch of queries.</summary>
 internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(State.Host, Text)

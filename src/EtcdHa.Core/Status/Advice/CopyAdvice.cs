@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Advice;
 
@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Status.Advice;
 internal static class CopyAdvice
 {
     /// <summary>Returns a copy for the status, with the way to use it or the reason why not.</summary>
-    public static EtcdDataCopy Describe(ClusterFacts facts, DataCopy copy)
+    public static EtcdDataCopy Describe(StatusFacts facts, DataCopy copy)
     {
         EtcdAction? action = null;
         string? reason = WhyNotOffered(facts, copy);
@@ -36,7 +36,7 @@ internal static class CopyAdvice
         };
     }
 
-    private static string? WhyNotOffered(ClusterFacts facts, DataCopy copy)
+    private static string? WhyNotOffered(StatusFacts facts, DataCopy copy)
     {
         if (copy.Problem is not null)
         {

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
@@ -15,7 +14,7 @@ internal static class EffectRule
     private const Effect GivesUpData = Effect.RenamesData | Effect.HidesData | Effect.DeletesData;
 
     /// <summary>Returns the step as it is safe, as a question, or with its blocker. A step that removes the blocker comes first.</summary>
-    public static Proposal[] Apply(ClusterFacts facts, Proposal step)
+    public static Proposal[] Apply(StatusFacts facts, Proposal step)
     {
         if (step.IsBlocked || step.Has(Effect.EndsRestore))
         {
@@ -56,7 +55,7 @@ internal static class EffectRule
         return [MoveOtherManifests(facts, step)];
     }
 
-    private static string? WhyDataIsUndecided(ClusterFacts facts)
+    private static string? WhyDataIsUndecided(StatusFacts facts)
     {
         if (facts.NeedsRollback || facts.IsDataDisputed)
         {
@@ -66,7 +65,7 @@ internal static class EffectRule
         return UnfinishedRule.IsRestoring(facts) ? StartVerdict.RestoreIsUnfinished : null;
     }
 
-    private static Proposal GuardData(ClusterFacts facts, Proposal step)
+    private static Proposal GuardData(StatusFacts facts, Proposal step)
     {
         if (!step.Has(GivesUpData))
         {
@@ -96,7 +95,7 @@ internal static class EffectRule
         return step.Discarding($"data that only {names} may have{revision}; {kept}", Questions.MemberDataIsUnwanted.About(names));
     }
 
-    private static Proposal GuardStop(ClusterFacts facts, Proposal step)
+    private static Proposal GuardStop(StatusFacts facts, Proposal step)
     {
         // A step that gives up data is a question already.
         if (!step.Has(Effect.StopsEtcd) || step.LosesData)
@@ -124,7 +123,7 @@ internal static class EffectRule
     }
 
     // A running API server may have the only copy of a key that is no longer in its file.
-    private static Proposal GuardEncryptionKeys(ClusterFacts facts, Proposal step)
+    private static Proposal GuardEncryptionKeys(StatusFacts facts, Proposal step)
     {
         if (!step.Has(Effect.StopsApiServer) || step.LosesData)
         {
@@ -146,7 +145,7 @@ internal static class EffectRule
     }
 
     // The running cluster would soon pass that directory's revision, and nothing would then show the loss.
-    private static Proposal GuardNewerDirectory(ClusterFacts facts, Proposal step)
+    private static Proposal GuardNewerDirectory(StatusFacts facts, Proposal step)
     {
         if (step.Kind != EtcdActionKind.Start || step.LosesData || facts.DirectoryAhead is not { } newer)
         {
@@ -164,7 +163,7 @@ internal static class EffectRule
     }
 
     // Otherwise the kubelet would keep running etcd from another file.
-    private static Proposal MoveOtherManifests(ClusterFacts facts, Proposal step)
+    private static Proposal MoveOtherManifests(StatusFacts facts, Proposal step)
     {
         if (step.Manifest is not null || !HasStaticPod(facts))
         {
@@ -175,11 +174,12 @@ internal static class EffectRule
         return paths.Length == 0 ? step : step with { Instructions = ShellSteps.WithManifestsMoved(step.Instructions, paths) };
     }
 
-    private static bool HasStaticPod(ClusterFacts facts) => HostKind.Of(facts.Topology).HasStaticPod;
+    private static bool HasStaticPod(StatusFacts facts) => HostKind.Of(facts.Topology).HasStaticPod;
 
-    private static HostFacts[] HostsOf(ClusterFacts facts, Proposal step) => [.. step.Members.Select(facts.HostOf).OfType<HostFacts>()];
+    private static ExaminedHost[] HostsOf(StatusFacts facts, Proposal step)
+        => [.. step.Members.Select(facts.HostOf).OfType<ExaminedHost>()];
 
-    private static Proposal GuardStart(ClusterFacts facts, Proposal step)
+    private static Proposal GuardStart(StatusFacts facts, Proposal step)
     {
         if (!step.Has(Starts))
         {
@@ -187,10 +187,10 @@ internal static class EffectRule
         }
 
         // A step that renames the data puts other data in its place, or lets the member join again.
-        HostFacts[] hosts = HostsOf(facts, step);
+        ExaminedHost[] hosts = HostsOf(facts, step);
         if (step.Has(Effect.RenamesData))
         {
-            HostFacts? unsafeUnit = hosts.FirstOrDefault(
+            ExaminedHost? unsafeUnit = hosts.FirstOrDefault(
                 host => host.UnitSettings?.ForcesNewCluster == true || host.OtherDirectoryOfUnit(facts.Topology) is not null);
             return unsafeUnit is null ? step : step.Blocked($"etcd's settings on {unsafeUnit.Member} must be corrected first");
         }
@@ -200,8 +200,8 @@ internal static class EffectRule
             return step.Blocked("the kubelet would stop the running etcd, because it finds no valid manifest");
         }
 
-        HostFacts[] starting = [.. hosts.Where(host => StartsEtcd(facts, step, host))];
-        HostFacts[] mustNotRun = [.. starting.Where(host => !MayRun(facts, step, host))];
+        ExaminedHost[] starting = [.. hosts.Where(host => StartsEtcd(facts, step, host))];
+        ExaminedHost[] mustNotRun = [.. starting.Where(host => !MayRun(facts, step, host))];
         if (mustNotRun.Length > 0)
         {
             return PreventStart(facts, step, mustNotRun);
@@ -219,7 +219,7 @@ internal static class EffectRule
             return step.Blocked(danger);
         }
 
-        foreach (HostFacts host in starting)
+        foreach (ExaminedHost host in starting)
         {
             step = GuardOtherDirectory(facts, step, host);
         }
@@ -233,7 +233,7 @@ internal static class EffectRule
     }
 
     // A kubelet that starts removes every pod for which it finds no valid manifest.
-    private static bool WouldStopRunningEtcd(ClusterFacts facts, Proposal step, HostFacts host)
+    private static bool WouldStopRunningEtcd(StatusFacts facts, Proposal step, ExaminedHost host)
     {
         if (!HasStaticPod(facts) || !facts.IsHealthy(host.Member))
         {
@@ -248,7 +248,7 @@ internal static class EffectRule
         return ManifestsAfter(step, host).All(manifest => (host.Etcd with { Manifest = manifest }).NextStart is null);
     }
 
-    private static bool StartsEtcd(ClusterFacts facts, Proposal step, HostFacts host)
+    private static bool StartsEtcd(StatusFacts facts, Proposal step, ExaminedHost host)
     {
         bool restarts = step.Has(Effect.RestartsEtcd | Effect.CorrectsSettings);
         if (!HasStaticPod(facts))
@@ -272,7 +272,7 @@ internal static class EffectRule
     }
 
     // The kubelet may choose any file that defines the pod.
-    private static string[] ManifestsAfter(Proposal step, HostFacts host)
+    private static string[] ManifestsAfter(Proposal step, ExaminedHost host)
     {
         if (step.Manifest is not null)
         {
@@ -282,7 +282,7 @@ internal static class EffectRule
         return [.. host.OtherEtcdManifests.Select(other => other.Text).Prepend(host.Etcd.Manifest).OfType<string>()];
     }
 
-    private static bool MayRun(ClusterFacts facts, Proposal step, HostFacts host)
+    private static bool MayRun(StatusFacts facts, Proposal step, ExaminedHost host)
     {
         if (StartVerdict.MayRun(facts, host.Member))
         {
@@ -297,7 +297,7 @@ internal static class EffectRule
     }
 
     // A repair or a restore may need the fault to be removed too, so the step is kept if etcd can be kept from starting.
-    private static Proposal PreventStart(ClusterFacts facts, Proposal step, HostFacts[] mustNotRun)
+    private static Proposal PreventStart(StatusFacts facts, Proposal step, ExaminedHost[] mustNotRun)
     {
         bool putsManifestBack = step.Manifest is not null && mustNotRun.Any(host => host.Etcd.Manifest != step.Manifest);
         bool hasOtherManifests = step.Manifest is null && mustNotRun.Any(host => host.OtherEtcdManifests.Count > 0);
@@ -321,7 +321,7 @@ internal static class EffectRule
         return ShellSteps.Step(Effect.StopsEtcd, ShellSteps.OnHosts, Proposals.MoveManifestAside) + remedy;
     }
 
-    private static Message InstructionsWithoutService(ClusterFacts facts, Proposal step, HostFacts[] hosts)
+    private static Message InstructionsWithoutService(StatusFacts facts, Proposal step, ExaminedHost[] hosts)
     {
         Message withoutRestart = new([.. step.Instructions.Lines.Where(line => line.Command?.Effects != Effect.RestartsEtcd)]);
         return facts.Commands.StopCommands(hosts) + JoinRemedy(step.Description, withoutRestart);
@@ -330,7 +330,7 @@ internal static class EffectRule
     private static Message JoinRemedy(Message description, Message instructions)
         => instructions.HasCommands ? description + " " + instructions : description;
 
-    private static string? WhyNextStartIsUnsafe(ClusterFacts facts, Proposal step, HostFacts host)
+    private static string? WhyNextStartIsUnsafe(StatusFacts facts, Proposal step, ExaminedHost host)
     {
         if (host.Etcd.ReadFailure is not null)
         {
@@ -358,7 +358,7 @@ internal static class EffectRule
         return null;
     }
 
-    private static Proposal GuardOtherDirectory(ClusterFacts facts, Proposal step, HostFacts host)
+    private static Proposal GuardOtherDirectory(StatusFacts facts, Proposal step, ExaminedHost host)
     {
         bool hasData = host.Etcd.IsRunning || host.ClusterId is not null;
         bool correctsStoppedMember = step.Has(Effect.CorrectsSettings) && !host.Etcd.IsRunning;
@@ -379,7 +379,7 @@ internal static class EffectRule
             Questions.OtherDirectoryIsCorrect.About(other));
     }
 
-    private static Proposal GuardOutage(ClusterFacts facts, Proposal step)
+    private static Proposal GuardOutage(StatusFacts facts, Proposal step)
     {
         if (facts.Quorum.FaultTolerance > 0)
         {

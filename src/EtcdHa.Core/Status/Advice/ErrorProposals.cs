@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdError;
 
 namespace EtcdHa.Core.Status.Advice;
@@ -32,10 +32,10 @@ internal static class ErrorProposals
     }
 
     /// <summary>Returns the command and the manual task that resolve an error about a member.</summary>
-    public static IEnumerable<Proposal> Resolve(ClusterFacts facts, EtcdHaException error, EtcdMember member)
+    public static IEnumerable<Proposal> Resolve(StatusFacts facts, EtcdHaException error, EtcdMember member)
         => CommandsFor(facts, error).Append(Proposals.Manual(EffectOfAdvice(error), error.Advice, member));
 
-    public static IEnumerable<Proposal> CommandsFor(ClusterFacts facts, EtcdHaException error)
+    public static IEnumerable<Proposal> CommandsFor(StatusFacts facts, EtcdHaException error)
     {
         if (FindCommand(error) is { } command)
         {

@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Advice;
 
@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Status.Advice;
 internal static class FindingMerge
 {
     /// <param name="findings">Their steps have been checked, each for its own host.</param>
-    public static IEnumerable<Finding> Apply(ClusterFacts facts, IReadOnlyList<Finding> findings)
+    public static IEnumerable<Finding> Apply(StatusFacts facts, IReadOnlyList<Finding> findings)
     {
         // A step covers all hosts that need it for the same kind of fault, even if their evidence differs.
         ILookup<(EtcdFindingId, object), Proposal> sameSteps = findings.Where(CanMerge)
@@ -68,7 +68,7 @@ internal static class FindingMerge
         };
     }
 
-    private static Proposal MergeSteps(ClusterFacts facts, Proposal step, IEnumerable<Proposal> same)
+    private static Proposal MergeSteps(StatusFacts facts, Proposal step, IEnumerable<Proposal> same)
     {
         EtcdMember[] members = [.. same.SelectMany(one => one.Members).Distinct()];
         if (members.Length == 1)

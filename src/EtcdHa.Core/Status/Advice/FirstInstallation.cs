@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Advice;
 
@@ -29,7 +29,7 @@ internal static class FirstInstallation
         lines.Add(isComplete ? "Next steps:" : "Next steps, when all members are healthy:");
         if (canBootstrap && !topology.KeepBootstrap)
         {
-            ClusterFacts built = new(topology, new(stagingPath), [], default);
+            StatusFacts built = new(topology, new(stagingPath), [], default);
             lines.Add(StepText.Describe(built.Commands.DisableBootstrap().ToAction(built, EtcdActionTiming.Now)).AsItem());
         }
 

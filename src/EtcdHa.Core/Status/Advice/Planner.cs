@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Status.Advice;
 internal static class Planner
 {
     /// <param name="reported">In the order in which they should be resolved.</param>
-    public static IReadOnlyList<EtcdFinding> Plan(ClusterFacts facts, IEnumerable<Finding> reported)
+    public static IReadOnlyList<EtcdFinding> Plan(StatusFacts facts, IEnumerable<Finding> reported)
     {
         Finding[] checkedFindings = [.. reported.SelectMany(finding => CheckFinding(facts, finding))];
         List<Finding> findings = [];
@@ -42,7 +42,7 @@ internal static class Planner
     }
 
     /// <summary>Plans steps that belong to no finding, such as those after a command.</summary>
-    public static IReadOnlyList<EtcdAction> Plan(ClusterFacts facts, IEnumerable<Proposal> steps)
+    public static IReadOnlyList<EtcdAction> Plan(StatusFacts facts, IEnumerable<Proposal> steps)
         => ToActions(facts, CheckSteps(facts, steps));
 
     /// <summary>Returns the actions of the problems that can run, with those for later last.</summary>
@@ -80,7 +80,7 @@ internal static class Planner
     private static bool CanAct(IEnumerable<Proposal> steps) => steps.Any(step => !step.IsBlocked);
 
     // A defect in the check of a step must not hide the finding.
-    private static Finding[] CheckFinding(ClusterFacts facts, Finding finding)
+    private static Finding[] CheckFinding(StatusFacts facts, Finding finding)
     {
         try
         {
@@ -92,7 +92,7 @@ internal static class Planner
         }
     }
 
-    private static List<Proposal> CheckSteps(ClusterFacts facts, IEnumerable<Proposal> proposed)
+    private static List<Proposal> CheckSteps(StatusFacts facts, IEnumerable<Proposal> proposed)
     {
         List<Proposal> steps = [.. proposed.SelectMany(step => ChooseAlternative(facts, step))];
 
@@ -119,7 +119,7 @@ internal static class Planner
     /// Returns the first alternative that can run or be unblocked, after the step that unblocks it. If there is none, it returns the first
     /// alternative that would help, with its blocker.
     /// </summary>
-    private static Proposal[] ChooseAlternative(ClusterFacts facts, Proposal step)
+    private static Proposal[] ChooseAlternative(StatusFacts facts, Proposal step)
     {
         if (step.Preferred is { } preferred && CanAct(ChooseAlternative(facts, preferred.Step)))
         {
@@ -154,7 +154,7 @@ internal static class Planner
             earlier => earlier.Kind == EtcdActionKind.Restore && new ConditionSet(earlier.Conditions) == conditions);
     }
 
-    private static Proposal AddQuestions(ClusterFacts facts, Proposal step)
+    private static Proposal AddQuestions(StatusFacts facts, Proposal step)
     {
         if (step.Kind == EtcdActionKind.Restore)
         {
@@ -181,7 +181,7 @@ internal static class Planner
     }
 
     // No command would refuse these steps, because they are manual or depend on what the status has not seen.
-    private static Proposal Guard(ClusterFacts facts, Proposal step)
+    private static Proposal Guard(StatusFacts facts, Proposal step)
     {
         if (TakesSlowHostForLost(facts, step))
         {
@@ -196,7 +196,7 @@ internal static class Planner
         return step.Kind == EtcdActionKind.Reconnect ? GuardReconnect(facts, step) : step;
     }
 
-    private static bool TakesSlowHostForLost(ClusterFacts facts, Proposal step)
+    private static bool TakesSlowHostForLost(StatusFacts facts, Proposal step)
     {
         if (!facts.ShouldWaitLonger)
         {
@@ -209,7 +209,7 @@ internal static class Planner
         return step.Kind == EtcdActionKind.Restore || givesUpHosts || (assumesBrokenHost && isForSlowHost);
     }
 
-    private static Proposal GuardReplacedCluster(ClusterFacts facts, Proposal step)
+    private static Proposal GuardReplacedCluster(StatusFacts facts, Proposal step)
     {
         if (facts.Successor is not { } successor)
         {
@@ -225,7 +225,7 @@ internal static class Planner
         return step.If(Questions.RestoreWasRehearsal.About(successor.Timeline.ClusterId));
     }
 
-    private static Proposal GuardReconnect(ClusterFacts facts, Proposal step)
+    private static Proposal GuardReconnect(StatusFacts facts, Proposal step)
     {
         // The running cluster has never removed these hosts, so they have another cluster's member list, and could regain its quorum.
         EtcdMember[] unlisted = [.. step.Members.Intersect(facts.ListVerdict.InDoubtWith(HostContent.Unreachable))];
@@ -263,7 +263,7 @@ internal static class Planner
     }
 
     /// <summary>Links a symptom to its cause, and drops or postpones the steps that the cause makes unnecessary.</summary>
-    private static Finding Explain(ClusterFacts facts, Finding symptom, Finding[] causes, Finding? outage)
+    private static Finding Explain(StatusFacts facts, Finding symptom, Finding[] causes, Finding? outage)
     {
         HashSet<string> stopped = [.. causes.SelectMany(cause => cause.Stops)];
         bool isAboutCluster = symptom.Members.Count == 0;
@@ -297,7 +297,7 @@ internal static class Planner
         return helpsOtherHosts || recoversEarlierData ? step : step.If(Questions.CauseRemains);
     }
 
-    private static bool WouldRegainQuorum(ClusterFacts facts, HashSet<string> stopped)
+    private static bool WouldRegainQuorum(StatusFacts facts, HashSet<string> stopped)
     {
         EtcdMember[] voters = [.. facts.Voters];
         int returning = voters.Count(voter => stopped.Contains(voter.Name) || OnlyWaitsForOthers(voter));
@@ -306,7 +306,7 @@ internal static class Planner
         bool OnlyWaitsForOthers(EtcdMember voter) => facts.Runs(voter) && StartVerdict.HasUsableData(facts, voter);
     }
 
-    private static EtcdFinding ToEtcdFinding(ClusterFacts facts, Finding finding) => new()
+    private static EtcdFinding ToEtcdFinding(StatusFacts facts, Finding finding) => new()
     {
         Id = finding.Id,
         Severity = finding.Severity,
@@ -318,7 +318,7 @@ internal static class Planner
         Actions = ToActions(facts, finding.Steps),
     };
 
-    private static EtcdAction[] ToActions(ClusterFacts facts, IReadOnlyList<Proposal> steps)
+    private static EtcdAction[] ToActions(StatusFacts facts, IReadOnlyList<Proposal> steps)
         => [.. steps.Select((step, index) => step.ToAction(facts, TimingOf(steps, index))).DistinctBy(action => action.Key)];
 
     private static EtcdActionTiming TimingOf(IReadOnlyList<Proposal> steps, int index)

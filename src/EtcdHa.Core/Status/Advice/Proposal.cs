@@ -1,6 +1,6 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Advice;
 
@@ -136,7 +136,7 @@ internal sealed record Proposal(Message Description, CmdletCall? Cmdlet)
         };
     }
 
-    public EtcdAction ToAction(ClusterFacts facts, EtcdActionTiming timing)
+    public EtcdAction ToAction(StatusFacts facts, EtcdActionTiming timing)
     {
         EtcdAction action = new()
         {

@@ -14,7 +14,7 @@ using static EtcdHa.Core.Cluster.Rules.ClusterOperation;
 namespace EtcdHa.Core.Status.Advice;
 
 /// <summary>The commands that the diagnosis can recommend, each with the request that its cmdlet would submit.</summary>
-internal sealed class Proposals(ClusterFacts facts)
+internal sealed class Proposals(StatusFacts facts)
 {
     public const string ImportCmdlet = "Import-EtcdCluster";
 
@@ -88,7 +88,7 @@ internal sealed class Proposals(ClusterFacts facts)
     {
         string purpose = facts.SlowHosts.Count > 0 ? $", to wait for {HostsOf(facts.SlowHosts)}" : "";
         Proposal query = Inspect($"Query the cluster again with a longer -Timeout{purpose}.", "Get-EtcdCluster")
-            .With("Timeout", $"{(int)ClusterFacts.LongestTimeout.TotalMinutes}m").When(facts.ShouldWaitLonger);
+            .With("Timeout", $"{(int)StatusFacts.LongestTimeout.TotalMinutes}m").When(facts.ShouldWaitLonger);
         return facts.BackupFolder is { } folder ? query.With("BackupPath", folder) : query;
     }
 
@@ -296,11 +296,11 @@ internal sealed class Proposals(ClusterFacts facts)
 
     /// <summary>Unlike Stop-EtcdMember, this needs neither an answer from etcd nor a majority of the hosts.</summary>
     /// <param name="then">Commands that follow the stop on each host.</param>
-    public Proposal StopByHand(string reason, IReadOnlyList<HostFacts> hosts, params IReadOnlyList<CommandLine> then)
+    public Proposal StopByHand(string reason, IReadOnlyList<ExaminedHost> hosts, params IReadOnlyList<CommandLine> then)
         => Shell(reason, [.. hosts.Select(host => host.Member)], StopCommands(hosts, then)).As(EtcdActionKind.Stop);
 
     /// <summary>Each host gets the name of its own unit.</summary>
-    public Message StopCommands(IReadOnlyList<HostFacts> hosts, params IReadOnlyList<CommandLine> then) => Message.Join(
+    public Message StopCommands(IReadOnlyList<ExaminedHost> hosts, params IReadOnlyList<CommandLine> then) => Message.Join(
         hosts.GroupBy(host => host.Unit?.Name, host => host.Member)
             .Select(members => ShellSteps.Step($"On {Names(members)}, run:", [.. StopCommands(members.Key), .. then])));
 
@@ -313,7 +313,7 @@ internal sealed class Proposals(ClusterFacts facts)
             : ShellSteps.Sudo(Effect.StopsEtcd, MoveManifestAside, "timeout 120 " + ShellSteps.Shell(Wait));
     }
 
-    public Proposal StopEmptyVoter(HostFacts host)
+    public Proposal StopEmptyVoter(ExaminedHost host)
     {
         if (Topology.Members.Count == 1)
         {
@@ -436,7 +436,8 @@ internal sealed class Proposals(ClusterFacts facts)
             ConfirmsMemberList = facts.ListVerdict.Is(MemberListDoubt.MayBeIncomplete),
             MayKeepRevision = source.MayKeepRevision || needsOldRevisionSwitch,
         };
-        string[] gone = [.. OldPeers.Of(facts, request).Where(peer => !peer.MayBeSilent).Select(peer => peer.Address)];
+        string[] gone =
+            [.. OldPeers.Of(facts, request, facts.Staged.Topology).Where(peer => !peer.MayBeSilent).Select(peer => peer.Address)];
         request = request with { LostMembers = [.. lost.Select(member => member.Name), .. gone] };
         Proposal restore = new(description, "Restore-EtcdCluster", request)
         {
@@ -518,7 +519,7 @@ internal sealed class Proposals(ClusterFacts facts)
         return !facts.CanChange(member);
     }
 
-    private bool CanRefreshFrom(HostFacts host)
+    private bool CanRefreshFrom(ExaminedHost host)
     {
         if (facts.RespondingClusterId is { } responding && responding != host.ClusterId)
         {

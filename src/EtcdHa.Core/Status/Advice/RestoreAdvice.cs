@@ -15,7 +15,7 @@ namespace EtcdHa.Core.Status.Advice;
 internal static class RestoreAdvice
 {
     /// <summary>Returns the restores, with the best data first, after the steps that prepare them.</summary>
-    public static IEnumerable<Proposal> Propose(ClusterFacts facts)
+    public static IEnumerable<Proposal> Propose(StatusFacts facts)
     {
         List<Proposal> steps = ProposeForCopies(facts);
         if (!facts.CanLock)
@@ -36,18 +36,18 @@ internal static class RestoreAdvice
 
     /// <summary>Returns the restore from a copy, with what only the operator knows about it, or the step that fetches the copy.</summary>
     /// <param name="replacesRunning">See <see cref="Proposals.Restore"/>.</param>
-    public static Proposal Use(ClusterFacts facts, DataCopy copy, bool? replacesRunning = null)
+    public static Proposal Use(StatusFacts facts, DataCopy copy, bool? replacesRunning = null)
     {
         Proposal step = FetchOrRestore(facts, copy, replacesRunning);
         return step.Kind == EtcdActionKind.Restore ? AddQuestions(facts, copy, step) : step;
     }
 
     /// <summary>Returns the step of <see cref="Use"/> as the planner has checked it, without the steps that would prepare it.</summary>
-    public static EtcdAction PlanUse(ClusterFacts facts, DataCopy copy, bool? replacesRunning)
+    public static EtcdAction PlanUse(StatusFacts facts, DataCopy copy, bool? replacesRunning)
         => Planner.Plan(facts, [Use(facts, copy, replacesRunning)])[^1];
 
     /// <summary>Like <see cref="Use"/>, for a caller that states the loss and asks its own question.</summary>
-    public static Proposal FetchOrRestore(ClusterFacts facts, DataCopy copy, bool? replacesRunning)
+    public static Proposal FetchOrRestore(StatusFacts facts, DataCopy copy, bool? replacesRunning)
     {
         if (copy.Damaged is not null)
         {
@@ -69,7 +69,7 @@ internal static class RestoreAdvice
     }
 
     /// <summary>Checks whether a copy is the data that the cluster serves.</summary>
-    public static bool IsInUse(ClusterFacts facts, DataCopy copy)
+    public static bool IsInUse(StatusFacts facts, DataCopy copy)
     {
         if (copy is not MemberCopy member || !facts.HasQuorum || !facts.IsHealthy(member.Host))
         {
@@ -82,9 +82,9 @@ internal static class RestoreAdvice
     }
 
     /// <summary>Checks whether a restore of a copy could give the cluster data that it lacks.</summary>
-    public static bool IsUseful(ClusterFacts facts, DataCopy copy) => WhyNotUseful(facts, copy) is null;
+    public static bool IsUseful(StatusFacts facts, DataCopy copy) => WhyNotUseful(facts, copy) is null;
 
-    private static string? WhyNotUseful(ClusterFacts facts, DataCopy copy)
+    private static string? WhyNotUseful(StatusFacts facts, DataCopy copy)
     {
         if (copy is not MemberCopy member)
         {
@@ -99,7 +99,7 @@ internal static class RestoreAdvice
         return WhyMemberIsNotUseful(facts, member) ?? WhyTimelineIsNotUseful(facts, copy);
     }
 
-    private static string? WhyMemberIsNotUseful(ClusterFacts facts, MemberCopy copy)
+    private static string? WhyMemberIsNotUseful(StatusFacts facts, MemberCopy copy)
     {
         if (IsInUse(facts, copy))
         {
@@ -131,7 +131,7 @@ internal static class RestoreAdvice
         return null;
     }
 
-    private static string? WhyFileIsNotUseful(ClusterFacts facts, DataCopy copy)
+    private static string? WhyFileIsNotUseful(StatusFacts facts, DataCopy copy)
     {
         if (copy.Revision <= KnownRevision.Empty)
         {
@@ -158,7 +158,7 @@ internal static class RestoreAdvice
         return null;
     }
 
-    private static string? WhyTimelineIsNotUseful(ClusterFacts facts, DataCopy copy)
+    private static string? WhyTimelineIsNotUseful(StatusFacts facts, DataCopy copy)
     {
         if (copy.Relation == Relation.Elsewhere)
         {
@@ -185,7 +185,7 @@ internal static class RestoreAdvice
     }
 
     // Whether a start of the members that have data would bring back the right data.
-    private static bool CanQuorumReturn(ClusterFacts facts)
+    private static bool CanQuorumReturn(StatusFacts facts)
     {
         if (!RestoreRule.HasIntactMajority(facts) || facts.AwaitsUnlistedVoters)
         {
@@ -201,7 +201,7 @@ internal static class RestoreAdvice
         return undamaged >= facts.Majority;
     }
 
-    private static List<Proposal> ProposeForCopies(ClusterFacts facts)
+    private static List<Proposal> ProposeForCopies(StatusFacts facts)
     {
         DataCopy[] useful =
             [.. facts.Copies.Where(copy => copy.Problem is null && !SalvageAdvice.IsDamagedOrSalvaged(copy) && IsUseful(facts, copy))];
@@ -256,7 +256,7 @@ internal static class RestoreAdvice
     }
 
     // The operator chooses between timelines, and must therefore get the best copy of each kind of timeline.
-    private static DataCopy[] ChooseCopiesToFetch(ClusterFacts facts, DataCopy[] bestFirst)
+    private static DataCopy[] ChooseCopiesToFetch(StatusFacts facts, DataCopy[] bestFirst)
     {
         DataCopy[] atHand = [.. bestFirst.Where(copy => copy.IsReadable && !MustBeFetched(copy))];
         return
@@ -267,7 +267,7 @@ internal static class RestoreAdvice
         ];
     }
 
-    private static bool IsWorthFetching(ClusterFacts facts, DataCopy copy, DataCopy ready)
+    private static bool IsWorthFetching(StatusFacts facts, DataCopy copy, DataCopy ready)
     {
         var comparison = CopyComparison.Compare(facts.History, copy.Known, ready.Known);
 
@@ -281,7 +281,7 @@ internal static class RestoreAdvice
     }
 
     // Only the operator knows whether such a copy is newer than those of the cluster's history, so its question comes first.
-    private static bool MayBeNewest(ClusterFacts facts, DataCopy copy, DataCopy[] ready)
+    private static bool MayBeNewest(StatusFacts facts, DataCopy copy, DataCopy[] ready)
     {
         if (facts.Copies.MayBeFromRealRecovery(copy))
         {
@@ -304,7 +304,7 @@ internal static class RestoreAdvice
         => copy is DirectoryCopy or ScheduledBackupCopy or SnapshotCopy { Backup.IsEncrypted: true };
 
     // A download that turns out to be damaged or foreign must not be advised again.
-    private static bool IsFetched(ClusterFacts facts, DataCopy copy)
+    private static bool IsFetched(StatusFacts facts, DataCopy copy)
     {
         IEnumerable<FileCopy> files = facts.Copies.OfType<FileCopy>();
         if (copy is DirectoryCopy directory)
@@ -316,7 +316,7 @@ internal static class RestoreAdvice
         return copy is ScheduledBackupCopy && files.Any(file => file.Time == copy.Time);
     }
 
-    private static Proposal Fetch(ClusterFacts facts, DataCopy copy)
+    private static Proposal Fetch(StatusFacts facts, DataCopy copy)
     {
         if (copy is HostCopy onHost)
         {
@@ -357,7 +357,7 @@ internal static class RestoreAdvice
     }
 
     // A single member needs no new hosts, so it is the fastest recovery when most hosts are lost.
-    private static RestoreRequest LimitToRemainingHosts(ClusterFacts facts, RestoreRequest source)
+    private static RestoreRequest LimitToRemainingHosts(StatusFacts facts, RestoreRequest source)
     {
         if (facts.CanLock)
         {
@@ -368,7 +368,7 @@ internal static class RestoreAdvice
     }
 
     // A node without any manifest looks like one that has left the control plane.
-    private static Proposal PutManifestsBack(ClusterFacts facts)
+    private static Proposal PutManifestsBack(StatusFacts facts)
     {
         EtcdMember[] bare =
             [.. facts.Hosts.Where(host => host.HasLeftControlPlane && host.OtherDatabases.Count > 0).Select(host => host.Member)];
@@ -377,13 +377,13 @@ internal static class RestoreAdvice
         return Proposals.Manual(Effect.ChangesHost, task, bare).If(Questions.ManifestsWereMoved).When(bare.Length > 0);
     }
 
-    private static Proposal UseNewHosts(ClusterFacts facts)
+    private static Proposal UseNewHosts(StatusFacts facts)
     {
         Proposal step = facts.Topology.ManagedBy == EtcdManager.EtcdHa ? SetUpNewHosts(facts) : RestoreOnNewHosts(facts);
         return OtherCluster.Unconfirmed(facts) is null ? step : step.If(Questions.HostsRunOtherCluster);
     }
 
-    private static Proposal SetUpNewHosts(ClusterFacts facts)
+    private static Proposal SetUpNewHosts(StatusFacts facts)
     {
         EtcdMember[] lost = [.. facts.Topology.Members.Where(member => !facts.CanChange(member))];
         string dns = lost.Any(member => member.DnsName is not null) ? "point the members' DNS names to them, " : "";
@@ -393,7 +393,7 @@ internal static class RestoreAdvice
             $"Set up new hosts for {Proposals.Names(lost)}, {dns}put their {fields} in the topology, and run Get-EtcdCluster again.", lost);
     }
 
-    private static Proposal RestoreOnNewHosts(ClusterFacts facts)
+    private static Proposal RestoreOnNewHosts(StatusFacts facts)
     {
         Proposal restore = Proposals.Manual(
             Effect.Reads,
@@ -402,7 +402,7 @@ internal static class RestoreAdvice
         return AddLoss(facts, restore.As(EtcdActionKind.Restore), "writes made since the backup");
     }
 
-    private static Proposal RestoreUnknownBackup(ClusterFacts facts)
+    private static Proposal RestoreUnknownBackup(StatusFacts facts)
     {
         string reason = MayMembersHaveData(facts) ? "" : "No reachable member has intact data. ";
         string hint = facts.Backups is null ? " To list your backups here, add -BackupPath." : "";
@@ -411,7 +411,7 @@ internal static class RestoreAdvice
         return AddLoss(facts, restore, "writes made since the snapshot");
     }
 
-    private static bool MayMembersHaveData(ClusterFacts facts)
+    private static bool MayMembersHaveData(StatusFacts facts)
     {
         if (facts.HasQuorum || facts.NeedsRollback || facts.MayBeStoppedEmptied)
         {
@@ -421,7 +421,7 @@ internal static class RestoreAdvice
         return !facts.OwnHosts.Any() || facts.OwnHosts.Any(host => MemberState.IsDataUninspected(facts.View, host.Member, host.Etcd));
     }
 
-    private static Proposal AddQuestions(ClusterFacts facts, DataCopy copy, Proposal restore)
+    private static Proposal AddQuestions(StatusFacts facts, DataCopy copy, Proposal restore)
     {
         string writes = LossOf(facts, copy);
         if (copy.Relation == Relation.AfterBreak)
@@ -476,7 +476,7 @@ internal static class RestoreAdvice
         return restore.If(Questions.SnapshotIsOfThisCluster.About(members));
     }
 
-    private static string LossOf(ClusterFacts facts, DataCopy copy)
+    private static string LossOf(StatusFacts facts, DataCopy copy)
     {
         if (copy.IsSalvaged)
         {
@@ -494,7 +494,7 @@ internal static class RestoreAdvice
             return $"all writes that are not in the database of {side.Host}, whatever their revision";
         }
 
-        HostFacts? survivor = copy is MemberCopy member ? facts.HostOf(member.Host) : null;
+        ExaminedHost? survivor = copy is MemberCopy member ? facts.HostOf(member.Host) : null;
         string writes = survivor is null ? "writes made since the snapshot" : RestoreRule.LossOf(survivor);
 
         bool isKnownToBeBehind = copy.Relation == Relation.History && facts.History.Highest > revision;
@@ -504,7 +504,7 @@ internal static class RestoreAdvice
     }
 
     // The histories of a running cluster and the source have diverged, so even a source with a higher revision lacks some writes.
-    private static Proposal AddLoss(ClusterFacts facts, Proposal restore, string writes)
+    private static Proposal AddLoss(StatusFacts facts, Proposal restore, string writes)
     {
         if (facts.Membership.IsSplit)
         {

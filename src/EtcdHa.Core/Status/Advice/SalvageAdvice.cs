@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Status.Facts;
@@ -11,7 +10,7 @@ internal static class SalvageAdvice
     public static bool IsDamagedOrSalvaged(DataCopy copy) => copy.Damaged is not null || copy.IsSalvaged;
 
     /// <summary>Checks whether a copy has only the data that has taken the place of an older cluster.</summary>
-    public static bool HasOnlyNewCluster(ClusterFacts facts, DataCopy copy)
+    public static bool HasOnlyNewCluster(StatusFacts facts, DataCopy copy)
     {
         if (!MayBeEmptied(facts))
         {
@@ -28,7 +27,7 @@ internal static class SalvageAdvice
     }
 
     /// <summary>Returns null if a damaged or salvaged copy may have data that no better copy has.</summary>
-    public static string? WhyNotNeeded(ClusterFacts facts, DataCopy copy)
+    public static string? WhyNotNeeded(StatusFacts facts, DataCopy copy)
     {
         if (facts.HasQuorum && !facts.NeedsRollback && !facts.IsBehindCache)
         {
@@ -59,7 +58,7 @@ internal static class SalvageAdvice
     }
 
     /// <summary>Returns the salvages and their restores, newest data first. Beside an intact copy, each is a question.</summary>
-    public static IEnumerable<Proposal> Propose(ClusterFacts facts)
+    public static IEnumerable<Proposal> Propose(StatusFacts facts)
     {
         DataCopy? intact = IntactCopies(facts).FirstOrDefault();
         DataCopy[] needed =
@@ -88,7 +87,7 @@ internal static class SalvageAdvice
         }
     }
 
-    public static Proposal Salvage(ClusterFacts facts, DataCopy copy)
+    public static Proposal Salvage(StatusFacts facts, DataCopy copy)
     {
         Proposal step = new($"Salvage {copy} into a new backup. This changes nothing on the hosts.", "Repair-EtcdDatabase")
         {
@@ -111,7 +110,7 @@ internal static class SalvageAdvice
 
     // An emptied member is worth a salvage even if no older cluster was found in it. The scan does not read a large database, and the
     // write-ahead log can have what etcd has overwritten.
-    private static MemberCopy? FindStoppedMemberToSalvage(ClusterFacts facts, DataCopy[] needed)
+    private static MemberCopy? FindStoppedMemberToSalvage(StatusFacts facts, DataCopy[] needed)
     {
         DirectoryCopy? fromStop = facts.Copies.OfType<DirectoryCopy>().FirstOrDefault(facts.IsCopyFromStop);
         if (fromStop is null || !facts.MayBeStoppedEmptied)
@@ -129,7 +128,7 @@ internal static class SalvageAdvice
         return new(fromStop.Host, facts.Topology.DataDir) { Known = fromStop.Known, Keys = fromStop.Keys };
     }
 
-    private static DataCopy? FindIntactSubstitute(ClusterFacts facts, DataCopy copy)
+    private static DataCopy? FindIntactSubstitute(StatusFacts facts, DataCopy copy)
     {
         // The revisions go on after a start on a damaged tree, so a backup of the emptied cluster looks like a newer one.
         if (MayBeEmptied(facts))
@@ -147,7 +146,7 @@ internal static class SalvageAdvice
         }
     }
 
-    private static Proposal AskAboutIntactCopy(ClusterFacts facts, Proposal step, DataCopy? intact)
+    private static Proposal AskAboutIntactCopy(StatusFacts facts, Proposal step, DataCopy? intact)
     {
         if (intact is null)
         {
@@ -165,26 +164,26 @@ internal static class SalvageAdvice
     private static bool IsSameDatabase(HostCopy copy, DataCopy other)
         => other.IsOn(copy.Host) && (other.Path == copy.Path || (copy.Index is not null && other.Index == copy.Index));
 
-    private static bool ContainsOlderCluster(ClusterFacts facts, DataCopy copy)
+    private static bool ContainsOlderCluster(StatusFacts facts, DataCopy copy)
         => copy is HostCopy onHost && facts.HostOf(onHost.Host)?.Verified.GetValueOrDefault(copy.Path)?.ContainsOlderCluster == true;
 
     private static bool IsDamagedFile(DataCopy copy) => copy is FileCopy && copy.Damaged is not null;
 
     private static bool IsSalvageOfNewestCluster(DataCopy copy) => copy is SnapshotCopy { Backup.IsNewestOfSeveralClusters: true };
 
-    private static bool MayBeEmptied(ClusterFacts facts) => facts.IsEmptied || facts.MayBeStoppedEmptied;
+    private static bool MayBeEmptied(StatusFacts facts) => facts.IsEmptied || facts.MayBeStoppedEmptied;
 
-    private static bool IsInMemberDatabase(ClusterFacts facts, DataCopy copy)
+    private static bool IsInMemberDatabase(StatusFacts facts, DataCopy copy)
         => copy is MemberCopy || (copy is HostCopy && copy.Path == HostDatabase.PathOf(facts.Topology));
 
-    private static IEnumerable<DataCopy> IntactCopies(ClusterFacts facts) => facts.Copies
+    private static IEnumerable<DataCopy> IntactCopies(StatusFacts facts) => facts.Copies
         .Where(copy => copy.IsReadable && copy.Problem is null)
         .Where(copy => RestoreAdvice.IsUseful(facts, copy) && !HasOnlyNewCluster(facts, copy));
 
-    private static int CountIntactMembers(ClusterFacts facts)
+    private static int CountIntactMembers(StatusFacts facts)
         => IntactCopies(facts).OfType<MemberCopy>().Count(copy => facts.Members.Any(host => host.Member == copy.Host));
 
-    private static bool IsOfCluster(ClusterFacts facts, DataCopy copy)
+    private static bool IsOfCluster(StatusFacts facts, DataCopy copy)
     {
         if (copy.Problem is not null || copy.Relation is Relation.RolledBack or Relation.Elsewhere)
         {
@@ -200,7 +199,7 @@ internal static class SalvageAdvice
         return copy.Owner == Ownership.Ours || (copy.Owner == Ownership.Unknown && facts.SharesMember(copy));
     }
 
-    private static bool IsSalvageOf(ClusterFacts facts, SnapshotCopy snapshot, DataCopy damaged)
+    private static bool IsSalvageOf(StatusFacts facts, SnapshotCopy snapshot, DataCopy damaged)
     {
         if (!snapshot.IsSalvaged || snapshot.Backup is not { } backup)
         {
@@ -229,7 +228,7 @@ internal static class SalvageAdvice
     }
 
     // Returns what Repair-EtcdDatabase records as the source of its backup.
-    private static string SourceNameOf(ClusterFacts facts, DataCopy copy)
+    private static string SourceNameOf(StatusFacts facts, DataCopy copy)
     {
         if (copy is not HostCopy onHost)
         {

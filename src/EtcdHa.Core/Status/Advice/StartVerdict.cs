@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Releases;
@@ -13,7 +12,7 @@ internal static class StartVerdict
     public const string RestoreIsUnfinished = "the unfinished restore must be resumed or abandoned first";
 
     /// <summary>Returns why the members must not start now, as a clause; null if they may.</summary>
-    public static string? WhyUnsafe(ClusterFacts facts, IEnumerable<EtcdMember> members)
+    public static string? WhyUnsafe(StatusFacts facts, IEnumerable<EtcdMember> members)
     {
         if (UnfinishedRule.IsRestoring(facts))
         {
@@ -34,9 +33,9 @@ internal static class StartVerdict
     }
 
     /// <summary>Returns what must happen on other hosts before any member starts; null if nothing must.</summary>
-    public static string? WhyNotYet(ClusterFacts facts)
+    public static string? WhyNotYet(StatusFacts facts)
     {
-        HostFacts[] voters = EmptyVoters(facts);
+        ExaminedHost[] voters = EmptyVoters(facts);
         if (voters.Length == 0 || HasNeverServed(facts))
         {
             return null;
@@ -46,7 +45,7 @@ internal static class StartVerdict
     }
 
     /// <summary>Checks whether a member's etcd runs with the flags, the data and the version of a manifest.</summary>
-    public static bool RunsFrom(ClusterFacts facts, HostFacts host, string manifest)
+    public static bool RunsFrom(StatusFacts facts, ExaminedHost host, string manifest)
     {
         Version? running = EtcdImage.VersionOf(facts.View.Find(host.Member)?.Health?.Version ?? "");
         Version? next = EtcdImage.VersionIn(ManifestDifference.ImageOf(manifest) ?? "");
@@ -54,13 +53,13 @@ internal static class StartVerdict
     }
 
     /// <summary>Checks whether a member may run with the data that it has.</summary>
-    public static bool MayRun(ClusterFacts facts, EtcdMember member)
+    public static bool MayRun(StatusFacts facts, EtcdMember member)
         => !UnfinishedRule.IsRestoring(facts) && !facts.Data.KeepsLostData(member) && HasUsableData(facts, member);
 
     /// <summary>Also true for a member that needs no data, because it has not joined yet.</summary>
-    public static bool HasUsableData(ClusterFacts facts, EtcdMember member)
+    public static bool HasUsableData(StatusFacts facts, EtcdMember member)
     {
-        HostFacts? host = facts.HostOf(member);
+        ExaminedHost? host = facts.HostOf(member);
         if (host is null || host.Etcd.IsDisplaced || HasNeverServed(facts))
         {
             return true;
@@ -71,7 +70,7 @@ internal static class StartVerdict
     }
 
     /// <summary>An import records the ID of a cluster in which only one member has ever run. That cluster has no data to lose.</summary>
-    public static bool HasNeverServed(ClusterFacts facts)
+    public static bool HasNeverServed(StatusFacts facts)
     {
         if (facts.HasQuorum || facts.Unreachable.Any() || !facts.OwnHosts.All(HasNoWrites))
         {
@@ -82,7 +81,7 @@ internal static class StartVerdict
         bool hasRecordedWrites = facts.History.Highest > KnownRevision.Empty;
         return !mayBeWiped && !hasRecordedWrites;
 
-        bool HasNoWrites(HostFacts host)
+        bool HasNoWrites(ExaminedHost host)
         {
             if (host.Etcd.MissingMount is not null || host.Etcd.ReadFailure is not null)
             {
@@ -98,7 +97,7 @@ internal static class StartVerdict
     /// Returns the members without data that must be stopped before another member starts. Such a member votes for any candidate, so it
     /// can give the quorum to a member that lacks acknowledged writes. Empty if all other members are known to have the same data.
     /// </summary>
-    public static HostFacts[] EmptyVoters(ClusterFacts facts)
+    public static ExaminedHost[] EmptyVoters(StatusFacts facts)
     {
         if (facts.HasQuorum)
         {
@@ -109,12 +108,12 @@ internal static class StartVerdict
         bool mayDiffer = MayOthersHaveDifferentData(facts);
         return [.. facts.OwnHosts.Where(host => (mayDiffer || HasAcceptedWrites(host)) && MayVoteWithoutData(facts, host))];
 
-        static bool HasAcceptedWrites(HostFacts host) => host.Position?.Revision > KnownRevision.Empty;
+        static bool HasAcceptedWrites(ExaminedHost host) => host.Position?.Revision > KnownRevision.Empty;
     }
 
-    private static bool MayOthersHaveDifferentData(ClusterFacts facts)
+    private static bool MayOthersHaveDifferentData(StatusFacts facts)
     {
-        HostFacts[] withData = [.. facts.Members.Where(host => !facts.Data.HasStartedEmpty(host) && !IsUnreadable(host))];
+        ExaminedHost[] withData = [.. facts.Members.Where(host => !facts.Data.HasStartedEmpty(host) && !IsUnreadable(host))];
         int unreachable = facts.Unreachable.Count();
         if (withData.Length + unreachable < 2)
         {
@@ -125,11 +124,11 @@ internal static class StartVerdict
         bool isAnyUnknown = unreachable > 0 || revisions.Contains(null);
         return isAnyUnknown || revisions.Length > 1;
 
-        static bool IsUnreadable(HostFacts host) => host.IsDamaged && host.Position is null;
+        static bool IsUnreadable(ExaminedHost host) => host.IsDamaged && host.Position is null;
     }
 
     // An etcd that runs with deleted files still has its data, so a host without files counts only while etcd is down.
-    private static bool MayVoteWithoutData(ClusterFacts facts, HostFacts host)
+    private static bool MayVoteWithoutData(StatusFacts facts, ExaminedHost host)
     {
         bool keepsTryingToJoin = host.ClusterId is null && host.Etcd.HasExited && host.Etcd.IsKubeletRunning;
         bool waitsForQuorum = facts.Data.HasStartedEmpty(host) && host.Etcd.MayRun;

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Status.Advice;
 /// <summary>The verdict about one step: whether its command would run. It calls the same refusals as the runner.</summary>
 internal static class StepCheck
 {
-    extension(ClusterFacts facts)
+    extension(StatusFacts facts)
     {
         public Proposals Commands => new(facts);
     }
@@ -22,7 +22,7 @@ internal static class StepCheck
     /// Returns the step as the operator can use it: unchanged, as another tool's commands, or with its blocker. If a command removes the
     /// blocker, that command comes first. Empty if the step would not help.
     /// </summary>
-    public static Proposal[] Apply(ClusterFacts facts, Proposal step)
+    public static Proposal[] Apply(StatusFacts facts, Proposal step)
     {
         if (!step.Helps)
         {
@@ -56,7 +56,7 @@ internal static class StepCheck
         }
 
         // The operator's task may be what makes the cluster ready for the command.
-        if (!step.Cmdlet!.FollowsManualTask && request.WhyNotReady(facts) is { } blocker)
+        if (!step.Cmdlet!.FollowsManualTask && WhyNotReady(facts, request) is { } blocker)
         {
             return [step.Blocked(blocker)];
         }
@@ -75,7 +75,10 @@ internal static class StepCheck
         return NeedsUnstagedCaKey(facts, request) ? RequireCaKey(facts, step) : [step];
     }
 
-    private static Proposal[] CheckForOtherTool(ClusterFacts facts, Proposal step, ChangeRequest request)
+    /// <summary>Like <see cref="ChangeRequest.WhyNotReady"/>, with what only the status knows.</summary>
+    public static string? WhyNotReady(StatusFacts facts, ChangeRequest request) => WrongName(facts, request) ?? request.WhyNotReady(facts);
+
+    private static Proposal[] CheckForOtherTool(StatusFacts facts, Proposal step, ChangeRequest request)
     {
         // kubeadm writes all manifests of a node that it joins or upgrades, which would start the controllers.
         bool isHeld = facts.ControlPlane.Any(host => host.Stopped.Contains(StoppedControlPlane.Held));
@@ -113,7 +116,7 @@ internal static class StepCheck
     }
 
     /// <summary>Returns the step that must come before any restore; null if there is none.</summary>
-    private static Proposal? FindRestorePrerequisite(ClusterFacts facts)
+    private static Proposal? FindRestorePrerequisite(StatusFacts facts)
     {
         if (facts.Topology.ManagedBy == EtcdManager.Systemd)
         {
@@ -141,7 +144,7 @@ internal static class StepCheck
     }
 
     // A restore needs a running kubelet, and installs one only on a host without a member.
-    private static bool LacksKubeletForRestore(ClusterFacts facts, HostFacts host)
+    private static bool LacksKubeletForRestore(StatusFacts facts, ExaminedHost host)
     {
         if (host.Etcd.IsKubeletRunning || !facts.CanChange(host.Member))
         {
@@ -152,7 +155,7 @@ internal static class StepCheck
     }
 
     // A restore does not need etcd to start. But if a start may end the outage, the operator must decide against it first.
-    private static Proposal StartKubeletForRestore(ClusterFacts facts, EtcdMember[] members)
+    private static Proposal StartKubeletForRestore(StatusFacts facts, EtcdMember[] members)
     {
         Proposal withoutEtcd = Proposals.StartKubeletWithoutEtcd(members);
         bool startMayHelp = !facts.HasQuorum && StartVerdict.WhyUnsafe(facts, members) is null && members.All(IsReadyToStart);
@@ -168,7 +171,7 @@ internal static class StepCheck
     }
 
     // Such a restore leaves a majority of the hosts with the newest data, under another cluster ID than the topology has.
-    private static bool WasRestoredFromOtherWorkstation(ClusterFacts facts)
+    private static bool WasRestoredFromOtherWorkstation(StatusFacts facts)
     {
         if (facts.NeedsRollback)
         {
@@ -177,12 +180,13 @@ internal static class StepCheck
 
         HostFacts[] majority = RestoreRule.Recoverable(facts.Topology, RestoreRule.Intact(facts));
         HostFacts? newestOfMajority = majority.MaxBy(Position);
-        if (newestOfMajority is null || newestOfMajority.ClusterId == facts.ClusterId || facts.Roles.OwnerOf(newestOfMajority) != Ownership.Ours)
+        if (newestOfMajority is null || newestOfMajority.ClusterId == facts.ClusterId
+            || facts.Roles.OwnerOf(newestOfMajority) != Ownership.Ours)
         {
             return false;
         }
 
-        HostFacts newestOfAll = facts.OwnHosts.Where(facts.Roles.HasOwnData).MaxBy(Position)!;
+        ExaminedHost newestOfAll = facts.OwnHosts.Where(facts.Roles.HasOwnData).MaxBy(Position)!;
         return newestOfAll.ClusterId == newestOfMajority.ClusterId;
 
         // The Raft index alone is unreliable, because a restore resets it.
@@ -190,7 +194,7 @@ internal static class StepCheck
     }
 
     /// <summary>Returns the blocked step, after the step that removes the reason for the refusal if there is one.</summary>
-    private static Proposal[] Refuse(ClusterFacts facts, Proposal step, EtcdHaException refusal)
+    private static Proposal[] Refuse(StatusFacts facts, Proposal step, EtcdHaException refusal)
     {
         Proposal blocked = step.Blocked(refusal.Message);
         if (refusal.Id == EtcdError.MemberSettingsUnknown && refusal.Subject is EtcdMember member)
@@ -213,7 +217,7 @@ internal static class StepCheck
         return [refresh, blocked];
     }
 
-    private static Proposal? FindRefreshFor(ClusterFacts facts, EtcdHaException refusal)
+    private static Proposal? FindRefreshFor(StatusFacts facts, EtcdHaException refusal)
     {
         if (refusal.Id is EtcdError.MinorVersionChange or EtcdError.BackupProtectionDropped)
         {
@@ -225,7 +229,7 @@ internal static class StepCheck
     }
 
     // Returns what to do instead of a command that would issue certificates, or reject those of the peers' CA; otherwise null.
-    private static Message? InstructionsForSeparatePeerCa(ClusterFacts facts, ChangeRequest request)
+    private static Message? InstructionsForSeparatePeerCa(StatusFacts facts, ChangeRequest request)
     {
         if (facts.Topology.ManagedBy != EtcdManager.EtcdHa || !request.Targets.Any(member => member.HasSeparatePeerCa(facts.Topology)))
         {
@@ -243,7 +247,7 @@ internal static class StepCheck
     }
 
     // An import does not copy the CA key to the staging folder.
-    private static bool NeedsUnstagedCaKey(ClusterFacts facts, ChangeRequest request)
+    private static bool NeedsUnstagedCaKey(StatusFacts facts, ChangeRequest request)
     {
         if (facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.Staged.HasCaKey || !facts.IsBootstrapped)
         {
@@ -265,7 +269,7 @@ internal static class StepCheck
             => facts.HostOf(member) is { } host && !host.Certificates.ContainsKey(KubeadmCertificates.PeerName);
     }
 
-    private static Proposal[] RequireCaKey(ClusterFacts facts, Proposal step)
+    private static Proposal[] RequireCaKey(StatusFacts facts, Proposal step)
     {
         if (facts.IsCaKeyAvailable)
         {
@@ -276,5 +280,16 @@ internal static class StepCheck
         const string Note = "The new host needs certificates, so first import them or the CA key into the staging folder. "
             + "If the key is lost, see about_EtcdHa_ReplaceHost.";
         return [step.Noting(Note)];
+    }
+
+    // The preflight of the repair would refuse.
+    private static string? WrongName(StatusFacts facts, ChangeRequest request)
+    {
+        if (request is not RepairMemberRequest { ChangesHost: false, Member: var member } || !facts.CanLock || !facts.CanChange(member))
+        {
+            return null;
+        }
+
+        return facts.Causes.Has(EtcdFindingId.DnsNameWrong, member) ? $"{member.DnsName} must first resolve to {member.Address}" : null;
     }
 }

@@ -1,22 +1,22 @@
 using EtcdHa.Core.Cluster.Causes;
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
-using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Host.Sessions;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Transport.Ssh.Jump;
 
 namespace EtcdHa.Core.Status.Collect;
 
 /// <summary>Queries one API server. After a bad answer, it follows the path from the API server to etcd. Changes nothing.</summary>
 internal sealed class ApiServerProbe(
-    ClusterFacts facts, ControlPlaneCheck host, ControlPlaneHost opened, IEtcdClusterClient etcd, TimeProvider clock)
+    StatusFacts facts, ControlPlaneCheck host, ControlPlaneHost opened, IEtcdClusterClient etcd, TimeProvider clock)
 {
     private readonly ApiServerFacts _server = host.ApiServer!;
     private readonly HostSession _session = opened.Session;
@@ -98,8 +98,8 @@ internal sealed class ApiServerProbe(
         (bool? works, string problem) = requests switch
         {
             // An API server that still renews its lease is slow, not broken.
-            { HasTimedOut: true } when isReady != false && host.IsAmong(facts.Kubernetes?.Leases) => (null, requests.Error!),
-            not null when requests.BlamesClient(isReady) && host.IsAmong(facts.Kubernetes?.Leases) => (true, ""),
+            { HasTimedOut: true } when isReady != false && host.IsAmong(facts.Kubernetes.OrNull?.Leases) => (null, requests.Error!),
+            not null when requests.BlamesClient(isReady) && host.IsAmong(facts.Kubernetes.OrNull?.Leases) => (true, ""),
             { Error: { } error } => (false, isReady == false ? why : error),
             _ when isReady == false => (false, why),
             null => (isReady, "the host lacks kubectl or admin.conf" + (isReady is null ? $", and {why}" : "")),
@@ -141,9 +141,9 @@ internal sealed class ApiServerProbe(
 
     // Under load, the cache is ahead of any revision that was read before it.
     private async Task<long?> RevisionAsync(long? cache, CancellationToken cancellationToken)
-        => cache > facts.Kubernetes?.Revision && facts.View.Endpoint is { } member
+        => cache > facts.Kubernetes.OrNull?.Revision && facts.View.Endpoint is { } member
             ? (await etcd.CallAsync(Topology, member, UidKey.Read(needsQuorum: true), cancellationToken)).Revision
-            : facts.Kubernetes?.Revision;
+            : facts.Kubernetes.OrNull?.Revision;
 
     private async Task<IReadOnlyList<string>?> OutdatedEndpointsAsync(ApiServerAnswers answers, CancellationToken cancellationToken)
     {

@@ -4,6 +4,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.ControlPlane;
@@ -11,8 +12,11 @@ using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Host.Sessions;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Collect;
+
+internal sealed record ControlPlaneFacts(IReadOnlyList<ControlPlaneCheck> Hosts, Fact<KubernetesUse> Kubernetes);
 
 /// <summary>Checks the listed control plane hosts, and the members' hosts with an API server. Changes nothing.</summary>
 internal sealed class ControlPlaneReader(ClusterContext context, FactLimits limits) : IAsyncDisposable
@@ -21,18 +25,17 @@ internal sealed class ControlPlaneReader(ClusterContext context, FactLimits limi
 
     private EtcdTopology Topology => context.Topology;
 
-    /// <summary>Returns the facts with <see cref="ClusterFacts.ControlPlane"/> and <see cref="ClusterFacts.Kubernetes"/>.</summary>
     /// <param name="querying">Completes when the members' health is known. The listed hosts are inspected meanwhile.</param>
-    public async Task<ClusterFacts> ReadAsync(Task<ClusterFacts> querying, CancellationToken cancellationToken)
+    public async Task<ControlPlaneFacts> ReadAsync(Task<StatusFacts> querying, CancellationToken cancellationToken)
     {
-        Task<ClusterFacts> reading = WithUseAsync(querying, cancellationToken);
+        Task<StatusFacts> reading = WithUseAsync(querying, cancellationToken);
         ControlPlaneCheck[] listed = await Task.WhenAll(Topology.ControlPlaneHosts().Select(target => CheckAsync(target, isListed: true)));
-        ClusterFacts facts = await reading;
+        StatusFacts facts = await reading;
         EtcdSshTarget[] unlisted = [.. Unlisted(facts, listed)];
         ControlPlaneCheck[] others = await Task.WhenAll(unlisted.Select(target => CheckAsync(target, isListed: false)));
-        facts = facts with { ControlPlane = [.. listed, .. others] };
+        ControlPlaneCheck[] all = [.. listed, .. others];
         EtcdSshTarget[] targets = [.. Topology.ControlPlaneHosts(), .. unlisted];
-        return await FactLimits.OrAsync(WithComparisonAsync(facts, targets, cancellationToken), _ => facts);
+        return new(await FactLimits.OrAsync(CompareAsync(facts, all, targets, cancellationToken), _ => all), facts.Kubernetes);
 
         async Task<ControlPlaneCheck> CheckAsync(EtcdSshTarget target, bool isListed)
         {
@@ -50,19 +53,18 @@ internal sealed class ControlPlaneReader(ClusterContext context, FactLimits limi
 
     public ValueTask DisposeAsync() => _hosts.DisposeAsync();
 
-    private async Task<ClusterFacts> WithUseAsync(Task<ClusterFacts> querying, CancellationToken cancellationToken)
+    private async Task<StatusFacts> WithUseAsync(Task<StatusFacts> querying, CancellationToken cancellationToken)
     {
-        ClusterFacts facts = await querying;
+        StatusFacts facts = await querying;
         return facts is { HasQuorum: true, View.Endpoint: { } member }
-            ? await FactLimits.OrAsync(ReadAsync(), error => facts with { KubernetesError = FactLimits.Describe(error, limits.Request) })
+            ? facts with { Kubernetes = await FactLimits.TryAsync(ReadAsync(), limits.Request) }
             : facts;
 
-        async Task<ClusterFacts> ReadAsync()
+        async Task<KubernetesUse> ReadAsync()
         {
             KubernetesUse use = await context.Etcd.CallAsync(Topology, member, KubernetesUse.Read, cancellationToken);
             IEnumerable<EtcdMember> others = facts.Voters.Where(other => other != member && facts.IsHealthy(other));
-            use = await use.ConfirmAsync(others, other => FactLimits.OrAsync(ReadOtherAsync(other), _ => null));
-            return facts with { Kubernetes = use };
+            return await use.ConfirmAsync(others, other => FactLimits.OrAsync(ReadOtherAsync(other), _ => null));
         }
 
         async Task<KubernetesUse?> ReadOtherAsync(EtcdMember other)
@@ -70,21 +72,20 @@ internal sealed class ControlPlaneReader(ClusterContext context, FactLimits limi
     }
 
     // A wrong encryption key gives the same error as a damaged value, so every API server is asked about each unreadable object.
-    private async Task<ClusterFacts> WithComparisonAsync(ClusterFacts facts, EtcdSshTarget[] targets, CancellationToken cancellationToken)
+    private async Task<ControlPlaneCheck[]> CompareAsync(
+        StatusFacts facts, ControlPlaneCheck[] hosts, EtcdSshTarget[] targets, CancellationToken cancellationToken)
     {
-        ObjectKey[] unreadable = [.. facts.ControlPlane.SelectMany(host => host.Objects?.Unreadable ?? []).Distinct()];
+        ObjectKey[] unreadable = [.. hosts.SelectMany(host => host.Objects?.Unreadable ?? []).Distinct()];
         if (unreadable.Length == 0 || facts.View.Endpoint is not { } member)
         {
-            return facts;
+            return hosts;
         }
 
         var keys = new MemberKeys(context.Etcd, Topology, member);
         SuspectObject[] suspects = await FactLimits.OrAsync(
             SuspectObject.DescribeAsync(unreadable, keys.ReadAsync, keys.ValueAsync, cancellationToken),
             _ => [.. unreadable.Select(key => new SuspectObject(key))]);
-        ControlPlaneCheck[] compared =
-            await Task.WhenAll(facts.ControlPlane.Zip(targets, (host, target) => FactLimits.OrAsync(AskAsync(host, target), _ => host)));
-        return facts with { ControlPlane = compared };
+        return await Task.WhenAll(hosts.Zip(targets, (host, target) => FactLimits.OrAsync(AskAsync(host, target), _ => host)));
 
         async Task<ControlPlaneCheck> AskAsync(ControlPlaneCheck host, EtcdSshTarget target)
         {
@@ -98,9 +99,9 @@ internal sealed class ControlPlaneReader(ClusterContext context, FactLimits limi
         }
     }
 
-    private IEnumerable<EtcdSshTarget> Unlisted(ClusterFacts facts, ControlPlaneCheck[] listed)
+    private IEnumerable<EtcdSshTarget> Unlisted(StatusFacts facts, ControlPlaneCheck[] listed)
     {
-        string[] named = Topology.HasNoControlPlane() ? [] : [.. facts.Kubernetes?.Addresses ?? []];
+        string[] named = Topology.HasNoControlPlane() ? [] : [.. facts.Kubernetes.OrNull?.Addresses ?? []];
         string[] known = [.. listed.SelectMany(host => host.Addresses)];
         return from host in facts.OwnHosts
                where host.HasApiServer || host.Node?.HasAdminConfig == true || named.Contains(host.Member.Address)
@@ -109,7 +110,7 @@ internal sealed class ControlPlaneReader(ClusterContext context, FactLimits limi
     }
 
     private async Task<ControlPlaneCheck> InspectAsync(
-        ControlPlaneCheck host, EtcdSshTarget target, Task<ClusterFacts> reading, CancellationToken cancellationToken)
+        ControlPlaneCheck host, EtcdSshTarget target, Task<StatusFacts> reading, CancellationToken cancellationToken)
     {
         TimeSpan time = limits.Host;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -133,7 +134,7 @@ internal sealed class ControlPlaneReader(ClusterContext context, FactLimits limi
 
     // A monitor runs this every minute, so only the Secrets are read. A command that restarts the API server reads all values.
     private async Task<IReadOnlyList<EncryptionKey>> FindKeysOnlyInMemoryAsync(
-        ClusterFacts facts, ApiServerHost server, CancellationToken cancellationToken)
+        StatusFacts facts, ApiServerHost server, CancellationToken cancellationToken)
     {
         if (server.NewerEncryptionFile is null || facts.View.Endpoint is not { } member)
         {
@@ -147,7 +148,7 @@ internal sealed class ControlPlaneReader(ClusterContext context, FactLimits limi
     }
 
     private async Task<ListedObjects?> ListAsync(
-        ClusterFacts facts, ControlPlaneCheck host, ControlPlaneHost opened, CancellationToken cancellationToken)
+        StatusFacts facts, ControlPlaneCheck host, ControlPlaneHost opened, CancellationToken cancellationToken)
     {
         bool isHeld = host.Stopped.Contains(StoppedControlPlane.Held);
         bool checksAll = isHeld || host.FailingTypes is [];

@@ -1,7 +1,6 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Salvage.Database;
 using EtcdHa.Core.Host.DataDirectory;
@@ -12,12 +11,12 @@ using EtcdHa.Core.Status.Facts;
 namespace EtcdHa.Core.Status.Collect;
 
 /// <summary>Verifies the databases on the hosts that may be damaged. One that cannot be read in time stays unverified.</summary>
-internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
+internal sealed class DamageCheck(StatusFacts facts, ClusterHosts hosts)
 {
     // A larger download would not finish within the time of a status.
     private const long MaxLength = 512 << 20;
 
-    public async Task<ClusterFacts> RunAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<StatusFacts> RunAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(timeout);
@@ -55,7 +54,7 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
         };
     }
 
-    private async Task<HostFacts> VerifyAsync(HostFacts host, CancellationToken cancellationToken)
+    private async Task<ExaminedHost> VerifyAsync(ExaminedHost host, CancellationToken cancellationToken)
     {
         bool isNeeded = !facts.HasQuorum || facts.NeedsRollback || facts.Data.DisputedSides.Count > 0;
 
@@ -80,7 +79,7 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
     }
 
     private async Task<VerifiedDatabase?> VerifyAsync(
-        HostFacts host, string path, bool hasEtcdFailed, CancellationToken cancellationToken)
+        ExaminedHost host, string path, bool hasEtcdFailed, CancellationToken cancellationToken)
     {
         RemoteFile file = await RemoteFile.OpenAsync(await hosts.OpenAsync(host.Member, cancellationToken), path, cancellationToken);
         string? damage = await HostDatabase.DamageAsync(hosts, host.Member, path, cancellationToken);

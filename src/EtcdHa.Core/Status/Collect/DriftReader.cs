@@ -5,18 +5,20 @@ using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Status.Collect;
 
 /// <summary>
-/// Reads <see cref="FactParts.Drift"/>. Its queries join the batch that inspects a host, so only an unusual image or runtime needs
+/// Compares the hosts with the topology. Its queries join the batch that inspects a host, so only an unusual image or runtime needs
 /// another round trip. Private keys stay on the hosts.
 /// </summary>
 internal sealed class DriftReader(ClusterContext context)
@@ -31,7 +33,7 @@ internal sealed class DriftReader(ClusterContext context)
     // The topology does not describe the files that another tool has written.
     private bool IsManaged => context.Topology.ManagedBy == EtcdManager.EtcdHa;
 
-    /// <summary>Returns the query for <see cref="ClusterFactsReader.ExtraQuery"/>.</summary>
+    /// <summary>Returns the query that joins the inspection of a host.</summary>
     public HostQuery QueryOf(EtcdMember member)
     {
         if (!IsManaged)
@@ -46,12 +48,12 @@ internal sealed class DriftReader(ClusterContext context)
     }
 
     /// <summary>Adds the drift to facts whose hosts have answered <see cref="QueryOf"/>.</summary>
-    public async Task<ClusterFacts> CompleteAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    public async Task<StatusFacts> CompleteAsync(StatusFacts facts, CancellationToken cancellationToken)
     {
         facts = facts with { Hosts = await Task.WhenAll(facts.Hosts.Select(host => CompleteAsync(host, facts.Now, cancellationToken))) };
         if (ObstacleToPlan(facts) is { } obstacle)
         {
-            return facts with { DriftError = obstacle, IsDriftSkipped = true };
+            return facts with { Drift = new NotRequested(obstacle) };
         }
 
         var failures = new ConcurrentQueue<string>();
@@ -60,15 +62,15 @@ internal sealed class DriftReader(ClusterContext context)
         {
             var planner = new InstallPlanner(context.With(events)) { Inspected = facts.Hosts };
             EtcdPlan? plan = (await planner.PlanAsync(_request, cancellationToken)).CompletePlan;
-            return facts with { Drift = plan, DriftError = plan is null ? string.Join("; ", failures) : null };
+            return facts with { Drift = plan is null ? new Failed(string.Join("; ", failures)) : plan };
         }
         catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
         {
-            return facts with { DriftError = e is EtcdHaException ? e.Message : "the timeout has expired" };
+            return facts with { Drift = new Failed(e is EtcdHaException ? e.Message : "the timeout has expired") };
         }
     }
 
-    private string? ObstacleToPlan(ClusterFacts facts)
+    private string? ObstacleToPlan(StatusFacts facts)
     {
         if (!IsManaged)
         {
@@ -89,7 +91,7 @@ internal sealed class DriftReader(ClusterContext context)
         return facts.Unreachable.Any() ? "not all hosts could be inspected" : null;
     }
 
-    private async Task<HostFacts> CompleteAsync(HostFacts host, DateTimeOffset now, CancellationToken cancellationToken)
+    private async Task<ExaminedHost> CompleteAsync(ExaminedHost host, DateTimeOffset now, CancellationToken cancellationToken)
     {
         HostAnswer answer = host.Answer!;
         MemberTarget target = _request.Target(host.Member) with { HostName = host.HostName };
@@ -103,7 +105,7 @@ internal sealed class DriftReader(ClusterContext context)
         };
     }
 
-    private async Task<(string Digest, string Tool)?> DigestAsync(HostFacts host, CancellationToken cancellationToken)
+    private async Task<(string Digest, string Tool)?> DigestAsync(ExaminedHost host, CancellationToken cancellationToken)
     {
         if (host is not { Image: { } image, Kubelet: { } kubelet })
         {

@@ -1,14 +1,31 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
-using EtcdHa.Core.Engine;
-using EtcdHa.Core.Status.Views;
+using EtcdHa.Core.Engine.Collect;
 
 namespace EtcdHa.Core.Status.Collect;
 
-/// <summary>What <see cref="ClusterStatusReader"/> checks, and how long it waits.</summary>
+/// <summary>How much a status reads. Each value includes the ones before it.</summary>
+internal enum StatusDepth
+{
+    /// <summary>The state of each member, without the reasons behind it.</summary>
+    Members,
+
+    /// <summary>Everything that a recovery depends on. Nothing gives advice with less.</summary>
+    Diagnosis,
+
+    /// <summary>Also the scheduled backups, the API servers and the last minutes of each member's log.</summary>
+    Status,
+
+    /// <summary>Also each host's kubelet, system and files, and the changes that an installation would make.</summary>
+    Detailed,
+}
+
+/// <summary>What <see cref="StatusCollector"/> checks, and how long it waits.</summary>
 internal sealed record StatusOptions
 {
-    public FactParts Parts { get; init; } = FactParts.Diagnosis;
+    public StatusDepth Depth { get; init; } = StatusDepth.Diagnosis;
+
+    /// <summary>Whether to leave out everything that needs an SSH login.</summary>
+    public bool SkipsHosts { get; init; }
 
     public FactLimits Limits { get; init; } = FactLimits.Within(FactLimits.DefaultTimeout);
 
@@ -32,4 +49,6 @@ internal sealed record StatusOptions
 
     /// <summary>Files that may be snapshots. See <c>CopyReader</c>.</summary>
     public IEnumerable<string> OtherFiles { get; init; } = [];
+
+    public bool ReadsHosts(StatusDepth depth) => !SkipsHosts && Depth >= depth;
 }

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Records;
 
@@ -11,24 +12,27 @@ namespace EtcdHa.Core.Status.Facts;
 /// <summary>Decides whether the operator may have to choose between copies of the data. No guard depends on it.</summary>
 internal static class LossVerdicts
 {
-    extension(ClusterFacts facts)
+    extension(StatusFacts facts)
     {
         /// <summary>Whether the running cluster may lack data that it had.</summary>
         public bool MayHaveLostData
-            => facts.Data.Break is not null || facts.ListVerdict.Is(MemberListDoubt.StartedAlone) || facts.CopyAhead is not null || facts.IsEmptied;
+            => facts.Data.Break is not null || facts.ListVerdict.Is(MemberListDoubt.StartedAlone) || facts.CopyAhead is not null
+                || facts.IsEmptied;
 
         /// <summary>Whether a restore must stop members that serve clients.</summary>
         public bool NeedsRollback => facts.Membership.IsSplit || facts.MayHaveLostData || (facts.Membership.IsGuessed && facts.HasQuorum);
 
-        /// <summary>Whether Kubernetes has started again on empty data after kubeadm had set it up, and the operator has not kept it.</summary>
+        /// <summary>
+        /// Whether Kubernetes has started again on empty data after kubeadm had set it up, and the operator has not kept it.
+        /// </summary>
         public bool IsEmptied => facts.EmptiedEvidence is not null;
 
-        /// <summary>What shows <see cref="IsEmptied"/>, as a clause; otherwise null.</summary>
+        /// <summary>What shows <c>IsEmptied</c>, as a clause; otherwise null.</summary>
         public string? EmptiedEvidence
         {
             get
             {
-                if (!facts.HasQuorum || facts.Kubernetes?.WithoutKubeadmSince is not { } created)
+                if (!facts.HasQuorum || facts.Kubernetes.OrNull is not { WithoutKubeadmSince: { } created } use)
                 {
                     return null;
                 }
@@ -46,12 +50,12 @@ internal static class LossVerdicts
                 }
 
                 // The old namespace can be among the few keys that etcd still finds in a damaged database, and a clock can be wrong.
-                if (facts.Kubernetes.KubeadmBindings?.Count == 0)
+                if (use.KubeadmBindings?.Count == 0)
                 {
                     return $"the ConfigMap kubeadm-config and all of kubeadm's role bindings are missing, {setUp}";
                 }
 
-                bool lacksAdminBinding = facts.Kubernetes.KubeadmBindings?.Contains(KubernetesUse.AdminBinding) == false;
+                bool lacksAdminBinding = use.KubeadmBindings?.Contains(KubernetesUse.AdminBinding) == false;
                 bool isAdminForbidden = facts.ControlPlane.Any(host => host.Answers?.IsForbidden == true);
                 if (lacksAdminBinding && isAdminForbidden)
                 {
@@ -71,11 +75,12 @@ internal static class LossVerdicts
         public bool IsBehindCache => facts.ControlPlane.Any(host => host.Answers?.IsCacheAhead == true);
 
         /// <summary>Whether the hosts run this cluster as it was before the restore that gave the topology its cluster ID.</summary>
-        public bool IsReverted
-            => facts.IsOtherCluster && facts.RunningClusterId is not null && facts.ClusterId is not null && facts.Data.Timelines.IsBefore(facts.RunningClusterId, facts.ClusterId);
+        public bool IsReverted => facts is { IsOtherCluster: true, RunningClusterId: { } running, ClusterId: { } expected }
+            && facts.Data.Timelines.IsBefore(running, expected);
 
         /// <summary>Whether the members have different data, and no majority is known to be correct.</summary>
-        public bool IsDataDisputed => facts.Comparison.Any(row => row.State == EtcdDataState.NoMajority) || facts.Data.DisputedSides.Count > 0;
+        public bool IsDataDisputed
+            => facts.Data.Compared.Any(row => row.State == EtcdDataState.NoMajority) || facts.Data.DisputedSides.Count > 0;
 
         /// <summary>Whether the operator may have to choose between copies.</summary>
         public bool IsDataInQuestion
@@ -84,13 +89,14 @@ internal static class LossVerdicts
             {
                 bool hasDoubtfulMemberList = facts.ListVerdict.Doubts != MemberListDoubt.None;
                 bool lacksDisk = facts.Hosts.Any(host => host.Etcd.MissingMount is not null);
-                return !facts.HasQuorum || facts.MayHaveLostData || hasDoubtfulMemberList || lacksDisk || facts.IsDataDisputed || facts.IsBehindCache;
+                return !facts.HasQuorum || facts.MayHaveLostData || hasDoubtfulMemberList || lacksDisk || facts.IsDataDisputed
+                    || facts.IsBehindCache;
             }
         }
 
         /// <summary>
-        /// The copy with the highest revision above that of an unmarked cluster; null if there is none. It is the only sign of an empty start
-        /// from before EtcdHa's first change. Damaged data with an unknown revision counts too.
+        /// The copy with the highest revision above that of an unmarked cluster; null if there is none. It is the only sign of an empty
+        /// start from before EtcdHa's first change. Damaged data with an unknown revision counts too.
         /// </summary>
         public DataCopy? CopyAhead
         {
@@ -101,23 +107,27 @@ internal static class LossVerdicts
                     return null;
                 }
 
-                return facts.FindCopyAbove(facts.UidKeys.Values.Max(key => key.Revision));
+                return facts.FindCopyAbove(facts.Data.Keys.Values.Max(key => key.Revision));
             }
         }
 
-        /// <summary>The older cluster in a member's own database, which a start would overwrite; null if the cluster has a quorum.</summary>
+        /// <summary>
+        /// The older cluster in a member's own database, which a start would overwrite; null if the cluster has a quorum.
+        /// </summary>
         public OlderClusterCopy? OlderCluster
-            => facts.HasQuorum ? null : facts.Copies.OfType<OlderClusterCopy>().FirstOrDefault(copy => copy.Path == HostDatabase.PathOf(facts.Topology));
+            => facts.HasQuorum
+                ? null
+                : facts.Copies.OfType<OlderClusterCopy>().FirstOrDefault(copy => copy.Path == HostDatabase.PathOf(facts.Topology));
 
         /// <summary>
-        /// Whether the stopped cluster may have only the data from after an empty start. The step that stops such a cluster leaves a copy of
-        /// the data directory, which also shows this if the older cluster is overwritten, or the database is too large to be scanned.
+        /// Whether the stopped cluster may have only the data from after an empty start. The step that stops such a cluster leaves a copy
+        /// of the data directory, which also shows this if the older cluster is overwritten, or the database is too large to be scanned.
         /// </summary>
         public bool MayBeStoppedEmptied => facts.OlderCluster is not null || (!facts.HasQuorum && facts.Copies.Any(facts.IsCopyFromStop));
 
         /// <summary>
-        /// The data that a start of the stopped cluster would pass over: <see cref="OlderCluster"/>, or the directory that would then be
-        /// <see cref="CopyAhead"/>. Null if there is none.
+        /// The data that a start of the stopped cluster would pass over: <c>OlderCluster</c>, or the directory that would then be
+        /// <c>CopyAhead</c>. Null if there is none.
         /// </summary>
         public DirectoryCopy? DirectoryAhead
         {
@@ -144,14 +154,14 @@ internal static class LossVerdicts
         {
             get
             {
-                long? revision = facts.Data.Break?.Revision ?? facts.UidKeys.Values.Max(key => (long?)key.Revision);
+                long? revision = facts.Data.Break?.Revision ?? facts.Data.Keys.Values.Max(key => (long?)key.Revision);
                 if (revision is null)
                 {
                     return "an unknown revision";
                 }
 
-                EtcdMember? member = facts.UidKeys.Keys.FirstOrDefault(voter => facts.UidKeys[voter].Revision == revision);
-                if (member is not null && facts.Served.TryGetValue(member.Name, out ServedData? data))
+                EtcdMember? member = facts.Data.Keys.Keys.FirstOrDefault(voter => facts.Data.Keys[voter].Revision == revision);
+                if (member is not null && facts.Data.Sizes.TryGetValue(member.Name, out ServedData? data))
                 {
                     return data.ToString();
                 }
@@ -173,7 +183,8 @@ internal static class LossVerdicts
 
                 // A restore whose cluster has never run has the revision 0.
                 IEnumerable<Timeline> inRecords = facts.OwnRecords.Where(record => record.Revision > 0).Select(record => record.Timeline);
-                IEnumerable<Timeline> inCopies = facts.Copies.Where(facts.Copies.MayBeFromRealRecovery).Select(copy => copy.Timeline).OfType<Timeline>();
+                IEnumerable<Timeline> inCopies =
+                    facts.Copies.Where(facts.Copies.MayBeFromRealRecovery).Select(copy => copy.Timeline).OfType<Timeline>();
                 Timeline? later = inRecords.Concat(inCopies).FirstOrDefault(timeline => timeline.IsRestoredSince(id));
                 if (later is null)
                 {
@@ -185,12 +196,13 @@ internal static class LossVerdicts
             }
         }
 
-        private IEnumerable<ClusterRecord> OwnRecords => facts.Hosts.SelectMany(host => host.Records).Where(record => record.Uid == facts.Identity.Uid);
+        private IEnumerable<ClusterRecord> OwnRecords
+            => facts.Hosts.SelectMany(host => host.Records).Where(record => record.Uid == facts.Identity.Uid);
 
         /// <summary>Returns the revision that a member serves, or else has stored; null if it is unknown.</summary>
         public long? LatestRevisionOn(EtcdMember member)
-            => facts.UidKeys.GetValueOrDefault(member)?.Revision
-                ?? facts.Comparison.FirstOrDefault(row => row.Member == member)?.Revision
+            => facts.Data.Keys.GetValueOrDefault(member)?.Revision
+                ?? facts.Data.Compared.FirstOrDefault(row => row.Member == member)?.Revision
                 ?? facts.HostOf(member)?.Position?.Revision;
 
         /// <summary>Returns those of some members whose data is not known to exist outside them.</summary>
@@ -225,7 +237,7 @@ internal static class LossVerdicts
                 return false;
             }
 
-            HostFacts? host = facts.HostOf(directory.Host);
+            ExaminedHost? host = facts.HostOf(directory.Host);
             return host?.Position is not null && !host.Etcd.IsRunning && host.Position.Index == copy.Index;
         }
 

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 
@@ -7,7 +6,7 @@ namespace EtcdHa.Core.Status.Facts;
 /// <summary>Determines the state of every member that is in the running cluster or in the topology.</summary>
 internal static class MemberStatuses
 {
-    public static IReadOnlyList<EtcdMemberStatus> ListAll(ClusterFacts facts)
+    public static IReadOnlyList<EtcdMemberStatus> ListAll(StatusFacts facts)
     {
         IEnumerable<EtcdMemberStatus> inTopology = facts.Topology.Members.Select(facts.StatusOf);
         IEnumerable<EtcdMemberStatus> others =
@@ -16,13 +15,13 @@ internal static class MemberStatuses
     }
 
     /// <summary>Returns the entries of etcd's member list that belong to no member of the topology.</summary>
-    public static IEnumerable<EtcdQuorumMember> EntriesNotInTopology(ClusterFacts facts)
+    public static IEnumerable<EtcdQuorumMember> EntriesNotInTopology(StatusFacts facts)
         => facts.Quorum.Members.Where(entry => entry.Member is null || facts.View.Find(entry.Member) != entry);
 
     /// <summary>Returns the status of a member of the topology.</summary>
-    public static EtcdMemberStatus StatusOf(this ClusterFacts facts, EtcdMember member)
+    public static EtcdMemberStatus StatusOf(this StatusFacts facts, EtcdMember member)
     {
-        HostFacts? host = facts.HostOf(member);
+        ExaminedHost? host = facts.HostOf(member);
         EtcdMemberStatus status = MemberState.Determine(facts.View, member, facts.View.Find(member), host?.Log ?? "");
         if (host is null)
         {
@@ -64,9 +63,9 @@ internal static class MemberStatuses
     }
 
     // Adds what the list of members shows, but what the findings report separately.
-    private static EtcdMemberStatus WithDetails(EtcdMemberStatus status, ClusterFacts facts)
+    private static EtcdMemberStatus WithDetails(EtcdMemberStatus status, StatusFacts facts)
     {
-        HostFacts? host = status.Member is null ? null : facts.HostOf(status.Member);
+        ExaminedHost? host = status.Member is null ? null : facts.HostOf(status.Member);
         List<string> reasons = [];
         if (host is not null && facts.IsForeign(host.Member))
         {
@@ -87,7 +86,7 @@ internal static class MemberStatuses
             reasons.Add("its data files were deleted");
         }
 
-        EtcdDataComparison? comparison = facts.Comparison.FirstOrDefault(row => row.Name == status.Name);
+        EtcdDataComparison? comparison = facts.Data.Compared.FirstOrDefault(row => row.Name == status.Name);
         if (comparison?.State is EtcdDataState.NoMajority or EtcdDataState.Inconsistent)
         {
             reasons.Add(comparison.Finding);

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 
 namespace EtcdHa.Core.Status.Facts;
@@ -7,7 +6,7 @@ namespace EtcdHa.Core.Status.Facts;
 internal static class OtherCluster
 {
     /// <summary>Returns the other cluster on the hosts if it may be this one: it has no UID, or has had the same ID and CA.</summary>
-    public static ClusterIdentity? Unconfirmed(ClusterFacts facts)
+    public static ClusterIdentity? Unconfirmed(StatusFacts facts)
     {
         if (!facts.Topology.Members.All(member => RunsOtherClusterUnderOwnName(facts, member)))
         {
@@ -20,6 +19,6 @@ internal static class OtherCluster
             ?.Identity;
     }
 
-    private static bool RunsOtherClusterUnderOwnName(ClusterFacts facts, EtcdMember member)
+    private static bool RunsOtherClusterUnderOwnName(StatusFacts facts, EtcdMember member)
         => facts.IsForeign(member) && facts.HostOf(member)?.Etcd.Settings?["name"] == member.Name;
 }

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Configuration.Topology;
 
@@ -8,14 +7,14 @@ namespace EtcdHa.Core.Status.Facts;
 internal static class OwnBackups
 {
     /// <summary>Returns the cluster's best verified backup on the workstation since its last restore.</summary>
-    public static EtcdBackup? NewestVerified(ClusterFacts facts)
+    public static EtcdBackup? NewestVerified(StatusFacts facts)
     {
         ClusterHistory history = facts.History;
         return Of(facts).Where(b => b.IsVerified).MaxBy(b => (history.RankOf(KnownRevision.Of(b)), b.Time));
     }
 
     /// <summary>Returns the cluster's backups on the workstation since its last restore.</summary>
-    public static IEnumerable<EtcdBackup> Of(ClusterFacts facts)
+    public static IEnumerable<EtcdBackup> Of(StatusFacts facts)
     {
         string? clusterId = facts.Quorum.ClusterId;
         if (clusterId is null && EtcdIds.AreKnown(facts.Topology))

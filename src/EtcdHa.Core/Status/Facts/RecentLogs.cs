@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Host.Logs;
 
 namespace EtcdHa.Core.Status.Facts;
@@ -7,26 +6,27 @@ namespace EtcdHa.Core.Status.Facts;
 internal static class RecentLogs
 {
     /// <summary>Returns the members whose metrics are worth the time to read them.</summary>
-    public static EtcdMember[] MembersToMeasure(ClusterFacts facts) =>
+    public static EtcdMember[] MembersToMeasure(StatusFacts facts) =>
     [
         .. LogsOfHealthyMembers(facts)
             .Where(one => one.Log.Of(LogEventKind.SlowSync).Any() || FrequentWarningsIn(facts, one.Log).Any())
             .Select(one => one.Member),
     ];
 
-    public static IEnumerable<(EtcdMember Member, RecentLog Log)> LogsOfHealthyMembers(ClusterFacts facts) => facts.OwnHosts
-        .Where(host => host.RecentLog is not null && facts.IsHealthy(host.Member))
-        .Select(host => (host.Member, host.RecentLog!));
+    public static IEnumerable<(EtcdMember Member, RecentLog Log)> LogsOfHealthyMembers(StatusFacts facts) => facts.OwnHosts
+        .Where(host => host.RecentLog is RecentLog && facts.IsHealthy(host.Member))
+        .Select(host => (host.Member, host.RecentLog.OrNull!));
 
-    public static IEnumerable<RecentLog> AllLogs(ClusterFacts facts) => facts.OwnHosts.Select(host => host.RecentLog).OfType<RecentLog>();
+    public static IEnumerable<RecentLog> AllLogs(StatusFacts facts)
+        => facts.OwnHosts.Select(host => host.RecentLog.OrNull).OfType<RecentLog>();
 
-    public static IEnumerable<LogEvent> AllEvents(ClusterFacts facts, params LogEventKind[] kinds)
+    public static IEnumerable<LogEvent> AllEvents(StatusFacts facts, params LogEventKind[] kinds)
         => AllLogs(facts).SelectMany(log => log.Of(kinds));
 
     // Returns the shortest undisturbed period of all hosts; zero without a log.
-    public static TimeSpan UndisturbedPeriod(ClusterFacts facts) => AllLogs(facts).Select(log => log.Undisturbed).DefaultIfEmpty().Min();
+    public static TimeSpan UndisturbedPeriod(StatusFacts facts) => AllLogs(facts).Select(log => log.Undisturbed).DefaultIfEmpty().Min();
 
-    public static IEnumerable<string> FrequentWarningsIn(ClusterFacts facts, RecentLog log)
+    public static IEnumerable<string> FrequentWarningsIn(StatusFacts facts, RecentLog log)
     {
         // While one member is down, the others keep warning about it. So only the time since the last member became ready counts.
         if (!facts.Topology.Members.All(facts.IsHealthy))

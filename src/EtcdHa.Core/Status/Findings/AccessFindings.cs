@@ -1,10 +1,10 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -19,12 +19,12 @@ internal static class AccessFindings
     /// <summary>Checks whether an error from etcd means that the client's user is missing or lacks the root role.</summary>
     public static bool IsAuthError(string? error) => AuthErrors.Any(words => error?.Contains(words, StringComparison.Ordinal) == true);
 
-    public static IEnumerable<Finding> FindDeniedPermission(ClusterFacts facts)
+    public static IEnumerable<Finding> FindDeniedPermission(StatusFacts facts)
     {
         const string User = KubeadmCertificates.HealthcheckClientUser;
 
         // The reason of an unhealthy member can quote its log, where "permission denied" refers to a file.
-        IEnumerable<string> comparisonErrors = facts.Comparison.Where(row => row.Member is not null && facts.IsHealthy(row.Member))
+        IEnumerable<string> comparisonErrors = facts.Data.Compared.Where(row => row.Member is not null && facts.IsHealthy(row.Member))
             .Select(row => row.Reason);
         string? error = facts.Health.Select(row => row.StatusError).Concat(comparisonErrors).FirstOrDefault(IsAuthError);
         if (error is null)
@@ -45,7 +45,7 @@ internal static class AccessFindings
             Proposals.Shell("Create the user if it does not exist, and give it the root role.", members: [], instructions));
     }
 
-    public static IEnumerable<Finding> FindTunneledMembers(ClusterFacts facts)
+    public static IEnumerable<Finding> FindTunneledMembers(StatusFacts facts)
     {
         if (facts.Tunneled.Count > 0)
         {
@@ -53,7 +53,7 @@ internal static class AccessFindings
         }
     }
 
-    public static IEnumerable<Finding> FindLockedHosts(ClusterFacts facts)
+    public static IEnumerable<Finding> FindLockedHosts(StatusFacts facts)
     {
         EtcdRunJournal? run = facts.Hosts.Select(host => host.LockHolder).OfType<EtcdRunJournal>().FirstOrDefault();
         if (run is null)
@@ -67,7 +67,7 @@ internal static class AccessFindings
             HostLocked, Info, null, $"the hosts are locked by {RunText.Describe(run)}", wait, Unlock(facts).If(Questions.LocksRemain));
     }
 
-    private static Proposal Unlock(ClusterFacts facts)
+    private static Proposal Unlock(StatusFacts facts)
     {
         ChangeRequest request = new(ClusterOperation.Auxiliary, [.. facts.Topology.Members.Where(facts.CanChange)]);
         Proposal unlock = new("Remove the locks.", "Unlock-EtcdHost", request);

@@ -5,6 +5,7 @@ using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.Logs;
@@ -22,7 +23,7 @@ namespace EtcdHa.Core.Status.Findings;
 /// Diagnoses whether Kubernetes can use a healthy etcd. For an API server that does not work, it names the faults of its pod, and
 /// the first broken link: --etcd-servers, the connection, or a certificate.
 /// </summary>
-internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck host, ApiServerFacts server)
+internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck host, ApiServerFacts server)
 {
     private const string Down = "the API server does not work";
 
@@ -43,14 +44,14 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
     {
         get
         {
-            IEnumerable<HostFacts> serving = facts.OwnHosts.Where(own => facts.IsHealthy(own.Member) && MayUse(own.Member));
+            IEnumerable<ExaminedHost> serving = facts.OwnHosts.Where(own => facts.IsHealthy(own.Member) && MayUse(own.Member));
             return serving.Select(UptimeOf).DefaultIfEmpty(TimeSpan.MaxValue).Max();
 
             // An endpoint without a member may be a load balancer in front of any of them.
             bool MayUse(EtcdMember member) => Answers.Endpoints.Any(endpoint => endpoint.Member is null || endpoint.Member == member);
 
-            static TimeSpan UptimeOf(HostFacts own)
-                => own.RecentLog?.Of(LogEventKind.Ready, LogEventKind.Election).FirstOrDefault()?.Age ?? TimeSpan.MaxValue;
+            static TimeSpan UptimeOf(ExaminedHost own)
+                => own.RecentLog.OrNull?.Of(LogEventKind.Ready, LogEventKind.Election).FirstOrDefault()?.Age ?? TimeSpan.MaxValue;
         }
     }
 
@@ -74,7 +75,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
     private EtcdFindingSeverity Severity => IsInUse(facts) ? Warning : Critical;
 
-    public static IEnumerable<Finding> Find(ClusterFacts facts)
+    public static IEnumerable<Finding> Find(StatusFacts facts)
     {
         List<Finding> findings = [];
         foreach (ControlPlaneCheck host in facts.ControlPlane)
@@ -87,7 +88,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
         bool hasFault = findings.Exists(finding => finding.Severity >= Warning || finding.Id == CheckFailed)
             || facts.ControlPlane.Any(host => host.Failure is not null || host.Stopped.Contains(StoppedControlPlane.ForExternalRestore));
-        if (facts.KubernetesError is { } error && !AccessFindings.IsAuthError(error))
+        if (facts.Kubernetes is Failed(var error) && !AccessFindings.IsAuthError(error))
         {
             findings.Add(new(CheckFailed, NotChecked, null, $"the API servers' leases were not read: {error}"));
         }
@@ -101,11 +102,11 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
     }
 
     /// <summary>Returns one text for each API server, such as <c>infra0: ready</c>.</summary>
-    public static IEnumerable<string> DescribeStates(ClusterFacts facts)
+    public static IEnumerable<string> DescribeStates(StatusFacts facts)
         => facts.ControlPlane.Where(host => host.ApiServer?.Exists == true).Select(host => $"{host.Host}: {DescribeState(host)}");
 
     /// <summary>Reports the objects that an API server cannot read. A wrong encryption key looks exactly like damage.</summary>
-    public static IEnumerable<Finding> FindUnreadableObjects(ClusterFacts facts)
+    public static IEnumerable<Finding> FindUnreadableObjects(StatusFacts facts)
     {
         bool isHeld = facts.ControlPlane.Any(host => host.Stopped.Contains(StoppedControlPlane.Held));
         ControlPlaneCheck[] failing = [.. facts.ControlPlane.Where(host => host.Objects?.Unreadable.Count > 0)];
@@ -158,7 +159,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         return host.ApiServer!.Processes.Count > 0 ? "unknown" : "not ready";
     }
 
-    private static Finding ReportUnreadableObjects(ClusterFacts facts, ControlPlaneCheck[] failing, bool isHeld)
+    private static Finding ReportUnreadableObjects(StatusFacts facts, ControlPlaneCheck[] failing, bool isHeld)
     {
         ObjectKey[] keys = [.. failing.SelectMany(host => host.Objects!.Unreadable).Distinct()];
         ObjectKey[] damaged = [.. keys.Where(key => isHeld && IsDamaged(facts, key))];
@@ -177,7 +178,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         };
     }
 
-    private static bool IsDamaged(ClusterFacts facts, ObjectKey objectKey)
+    private static bool IsDamaged(StatusFacts facts, ObjectKey objectKey)
     {
         // An API server that was not queried may be the one that has the encryption key.
         if (facts.UnlistedApiServers.Count > 0)
@@ -189,14 +190,14 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         return withApiServer.All(host => host.Objects?.UnreadableDespiteEncryptionKey.Contains(objectKey) == true);
     }
 
-    private static string DescribeKey(ClusterFacts facts, ObjectKey key)
+    private static string DescribeKey(StatusFacts facts, ObjectKey key)
     {
         string[] readers = [.. facts.ControlPlane.Where(host => host.Objects?.Readable.Contains(key) == true).Select(host => host.Host)];
         return readers.Length == 0 ? key.Text : $"{key.Text}, which is intact and readable on {string.Join(", ", readers)}";
     }
 
     // The API server cannot delete what it cannot read, so the commands use etcd's gateway.
-    private static Proposal DeleteKeys(ClusterFacts facts, ObjectKey[] keys)
+    private static Proposal DeleteKeys(StatusFacts facts, ObjectKey[] keys)
     {
         EtcdMember member = facts.View.Endpoint ?? facts.Topology.Members[0];
         List<string> commands = [];
@@ -213,7 +214,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
     }
 
     /// <summary>Checks whether any API server is working with this cluster.</summary>
-    private static bool IsInUse(ClusterFacts facts)
+    private static bool IsInUse(StatusFacts facts)
     {
         if (facts.ControlPlane.Any(host => host.Answers?.Works == true && host.Answers.UsesCluster))
         {
@@ -223,11 +224,11 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         // A lease outlives its API server by up to 15 seconds, so it counts only where no answer contradicts it.
         IEnumerable<string> failing = facts.ControlPlane.Where(host => host.Answers?.Works == false || host.ApiServer?.Exists == false)
             .SelectMany(host => host.Addresses);
-        return facts.Kubernetes?.Leases.Except(failing).Any() == true;
+        return facts.Kubernetes.OrNull?.Leases.Except(failing).Any() == true;
     }
 
     /// <param name="hasFault">Whether another finding explains why no API server works.</param>
-    private static Finding? FindUncheckedApiServers(ClusterFacts facts, bool hasFault)
+    private static Finding? FindUncheckedApiServers(StatusFacts facts, bool hasFault)
     {
         IReadOnlyList<string> unlisted = facts.UnlistedApiServers;
         string claim = $"etcd's data names {(unlisted.Count == 1 ? "an API server" : "API servers")} at {string.Join(", ", unlisted)} "
@@ -235,7 +236,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         Proposal list = AddControlPlane(facts.Topology, unlisted);
 
         // A missing lease is no fault by itself: the data may be a copy, and an API server can be configured to keep no lease.
-        bool isUnused = facts.Kubernetes?.HasData == true && !IsInUse(facts) && !facts.Topology.HasNoControlPlane();
+        bool isUnused = facts.Kubernetes.OrNull?.HasData == true && !IsInUse(facts) && !facts.Topology.HasNoControlPlane();
         if (isUnused && !hasFault)
         {
             const string NoLease = "Kubernetes has used this etcd, but no API server has written its lease in the last 15 seconds";
@@ -249,7 +250,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             return null;
         }
 
-        if (facts.Kubernetes?.WithoutKubeadmSince is not null && facts.ControlPlane.All(host => host.SetUpAt is null))
+        if (facts.Kubernetes.OrNull?.WithoutKubeadmSince is not null && facts.ControlPlane.All(host => host.SetUpAt is null))
         {
             const string Doubt = "the cluster may have started again empty, because the ConfigMap kubeadm-config is missing. "
                 + "Only a control plane host shows whether kubeadm had created it";
@@ -336,7 +337,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         }
 
         bool isJoinedListedHost = host.IsListed && host.HasAdminConfig;
-        return facts.Kubernetes?.HasData == true && (isJoinedListedHost || !IsInUse(facts));
+        return facts.Kubernetes.OrNull?.HasData == true && (isJoinedListedHost || !IsInUse(facts));
     }
 
     private IEnumerable<Finding> DiagnoseEndpoints()
@@ -391,7 +392,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
     // The endpoints may be a proxy with its own certificates, and this cluster may hold only some resources, such as events.
     private Finding ReportOtherEndpoints()
     {
-        bool hasNoLease = facts.Kubernetes is { } use && !host.IsAmong(use.Leases);
+        bool hasNoLease = facts.Kubernetes.OrNull is { } use && !host.IsAmong(use.Leases);
         bool isOther = ApiServerEndpoint.UseOf(Answers.Endpoints, worksWithoutCluster: hasNoLease) == EtcdUse.OtherCluster;
         if (!isOther || server.Manifest?["etcd-servers-overrides"] is not null)
         {
@@ -399,7 +400,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         }
 
         string evidence = $"the API server works, but uses another etcd ({Endpoints})";
-        bool isExpected = host.IsListed && facts.Kubernetes?.HasData == true && facts.Claims.Migration is null;
+        bool isExpected = host.IsListed && facts.Kubernetes.OrNull?.HasData == true && facts.Claims.Migration is null;
         if (!isExpected)
         {
             return new(ApiServerEndpointsWrong, Info, host.Host, evidence);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Status.Advice;
@@ -15,7 +14,7 @@ internal static class BackupFindings
     // Without a schedule, the interval is unknown. Assume daily backups, and allow twice the interval, as for scheduled backups.
     private static readonly TimeSpan MaxAge = TimeSpan.FromDays(2);
 
-    public static IEnumerable<Finding> FindUnverifiedBackup(ClusterFacts facts)
+    public static IEnumerable<Finding> FindUnverifiedBackup(StatusFacts facts)
     {
         if (OwnBackups.Of(facts).MaxBy(b => b.Time) is { IsVerified: false } newest)
         {
@@ -24,28 +23,28 @@ internal static class BackupFindings
         }
     }
 
-    public static IEnumerable<Finding> FindScriptsOfOtherVersions(ClusterFacts facts)
+    public static IEnumerable<Finding> FindScriptsOfOtherVersions(StatusFacts facts)
     {
-        HostFacts[] hosts = [.. facts.OwnHosts.Where(host => host.BackupTimer?.IsOtherVersionOf(facts.Topology.BackupSchedule) == true)];
+        ExaminedHost[] hosts = [.. facts.OwnHosts.Where(host => host.BackupTimer?.IsOtherVersionOf(facts.Topology.BackupSchedule) == true)];
         if (hosts.Length == 0)
         {
             yield break;
         }
 
         // The command for an older script would also replace a newer one.
-        HostFacts[] newer = [.. hosts.Where(host => host.BackupTimer!.ScriptRevision > BackupScript.Revision)];
+        ExaminedHost[] newer = [.. hosts.Where(host => host.BackupTimer!.ScriptRevision > BackupScript.Revision)];
         yield return newer.Length > 0
             ? Report("a newer", newer, Proposals.UpdateModule)
             : Report("an older", hosts, facts.Commands.ScheduleBackups("Update the script. The schedule stays the same."));
 
-        static Finding Report(string age, HostFacts[] hosts, Proposal step) => new(
+        static Finding Report(string age, ExaminedHost[] hosts, Proposal step) => new(
             BackupScriptVersionDiffers, Info, null,
             $"the backup script on {Proposals.Names(hosts.Select(host => host.Member))} is from {age} version of EtcdHa", step);
     }
 
-    public static IEnumerable<Finding> FindUnencryptedCopies(ClusterFacts facts)
+    public static IEnumerable<Finding> FindUnencryptedCopies(StatusFacts facts)
     {
-        HostFacts[] hosts = [.. facts.OwnHosts.Where(host => host.AppliedSettings.Schedule?.Copy is { EncryptionCertificate: null })];
+        ExaminedHost[] hosts = [.. facts.OwnHosts.Where(host => host.AppliedSettings.Schedule?.Copy is { EncryptionCertificate: null })];
         if (hosts.Length == 0)
         {
             yield break;
@@ -59,10 +58,10 @@ internal static class BackupFindings
             $"the backups on {Proposals.Names(hosts.Select(host => host.Member))} are copied to other storage without encryption", encrypt);
     }
 
-    public static IEnumerable<Finding> FindMissingBackups(ClusterFacts facts)
+    public static IEnumerable<Finding> FindMissingBackups(StatusFacts facts)
         => facts.Schedule is { } schedule ? DiagnoseSchedule(facts, schedule) : DiagnoseBackupFolders(facts);
 
-    private static IEnumerable<Finding> DiagnoseSchedule(ClusterFacts facts, EtcdBackupSchedule schedule)
+    private static IEnumerable<Finding> DiagnoseSchedule(StatusFacts facts, EtcdBackupSchedule schedule)
     {
         // A break has its own finding, and so has each host that cannot copy its backups.
         bool takesBackups =
@@ -81,7 +80,7 @@ internal static class BackupFindings
         }
     }
 
-    private static Finding ReportSchedule(ClusterFacts facts, EtcdBackupSchedule schedule)
+    private static Finding ReportSchedule(StatusFacts facts, EtcdBackupSchedule schedule)
     {
         string evidence = $"the state of the backup schedule is {schedule.State}: {schedule.Reason}";
         if (schedule.State == EtcdBackupScheduleState.Unknown)
@@ -100,7 +99,7 @@ internal static class BackupFindings
         return new Finding(BackupMissing, Warning, null, evidence, retry);
     }
 
-    private static IEnumerable<Finding> DiagnoseBackupFolders(ClusterFacts facts)
+    private static IEnumerable<Finding> DiagnoseBackupFolders(StatusFacts facts)
     {
         if (facts.Backups is null)
         {
@@ -120,7 +119,7 @@ internal static class BackupFindings
         }
     }
 
-    private static Finding ReportNoBackup(ClusterFacts facts, IReadOnlyList<EtcdBackup> backups)
+    private static Finding ReportNoBackup(StatusFacts facts, IReadOnlyList<EtcdBackup> backups)
     {
         // The age of a snapshot from another tool is unknown, which matters only once a backup can be taken.
         bool hasOtherFiles = facts.Copies.OfType<SnapshotCopy>().Any(copy => copy.Kind == EtcdDataCopyKind.File && copy.Backup is null);
@@ -140,5 +139,5 @@ internal static class BackupFindings
         return new Finding(BackupMissing, Warning, null, evidence, TakeBackup(facts));
     }
 
-    private static Proposal TakeBackup(ClusterFacts facts) => facts.Commands.Backup("Take a backup.");
+    private static Proposal TakeBackup(StatusFacts facts) => facts.Commands.Backup("Take a backup.");
 }

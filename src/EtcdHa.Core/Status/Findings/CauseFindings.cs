@@ -1,6 +1,5 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Causes;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Configuration.Topology;
@@ -18,12 +17,12 @@ namespace EtcdHa.Core.Status.Findings;
 /// <summary>Reports what the search for causes has found, with the command that removes each cause.</summary>
 internal static class CauseFindings
 {
-    public static IEnumerable<Finding> FindCausesOfDownMembers(ClusterFacts facts) => facts.Causes.Causes
+    public static IEnumerable<Finding> FindCausesOfDownMembers(StatusFacts facts) => facts.Causes.Causes
         .Where(cause => cause.Stops.Count > 0 && !IsDueToExpiredCertificate(facts, cause))
         .Select(cause => Report(facts, cause, facts.HasQuorum ? Warning : Critical));
 
     /// <summary>Reports the faults that have not stopped a member yet.</summary>
-    public static IEnumerable<Finding> FindHazards(ClusterFacts facts) => facts.Causes.Causes
+    public static IEnumerable<Finding> FindHazards(StatusFacts facts) => facts.Causes.Causes
         .Where(cause => cause.Stops.Count == 0 && !StopsApiServer(facts, cause))
         .Select(cause => Report(facts, cause, Warning));
 
@@ -31,9 +30,9 @@ internal static class CauseFindings
     /// These findings have no steps. The steps depend on the other members and on the backups, so the findings about the member and the
     /// quorum have them.
     /// </summary>
-    public static IEnumerable<Finding> FindDamagedData(ClusterFacts facts)
+    public static IEnumerable<Finding> FindDamagedData(StatusFacts facts)
     {
-        foreach (HostFacts host in facts.OwnHosts)
+        foreach (ExaminedHost host in facts.OwnHosts)
         {
             if (facts.OlderCluster?.Host == host.Member)
             {
@@ -52,7 +51,7 @@ internal static class CauseFindings
     }
 
     // Returns null if neither the verification of the database nor etcd's log shows damage.
-    private static string? DescribeDamage(ClusterFacts facts, HostFacts host)
+    private static string? DescribeDamage(StatusFacts facts, ExaminedHost host)
     {
         string errors = DownMembers.LastErrorsOf(facts, host.Member);
         if (host.VerifiedOwn(facts.Topology)?.Damage is { } damage)
@@ -81,16 +80,16 @@ internal static class CauseFindings
     }
 
     // ApiServerFindings reports such a fault as the cause of the API server's failure.
-    private static bool StopsApiServer(ClusterFacts facts, HostCause cause) => facts.ControlPlane
+    private static bool StopsApiServer(StatusFacts facts, HostCause cause) => facts.ControlPlane
         .Where(host => host.Member == cause.Member)
         .SelectMany(host => ApiServerFindings.FaultsOf(host))
         .Any(fault => fault.Evidence == cause.Evidence);
 
     // CertificateFindings reports the kubelet's expired certificate, with steps that also start the kubelet.
-    private static bool IsDueToExpiredCertificate(ClusterFacts facts, HostCause cause)
+    private static bool IsDueToExpiredCertificate(StatusFacts facts, HostCause cause)
         => cause.Id == KubeletDown && facts.HostOf(cause.Member)?.Node?.HasExpired(KubeadmNode.KubeletName, facts.Now) == true;
 
-    private static Finding Report(ClusterFacts facts, HostCause cause, EtcdFindingSeverity severity)
+    private static Finding Report(StatusFacts facts, HostCause cause, EtcdFindingSeverity severity)
     {
         IEnumerable<Proposal> steps = StepsToRemove(facts, cause);
         if (cause.Effects.HasFlag(Effect.ConnectsMembers))
@@ -106,7 +105,7 @@ internal static class CauseFindings
     }
 
     // Returns the names of the members that would work again without this cause.
-    private static string[] MembersThatWouldReturn(ClusterFacts facts, HostCause cause)
+    private static string[] MembersThatWouldReturn(StatusFacts facts, HostCause cause)
     {
         // A member that may not run stays down without this cause too. The network or a wrong clock keeps no process from starting.
         bool preventsStart = cause.Id is not (PortBlocked or DnsNameWrong or ClockWrong);
@@ -119,7 +118,7 @@ internal static class CauseFindings
         return [.. stopped.Where(member => StartVerdict.HasUsableData(facts, member)).Select(member => member.Name)];
     }
 
-    private static Proposal[] StepsToRemove(ClusterFacts facts, HostCause cause)
+    private static Proposal[] StepsToRemove(StatusFacts facts, HostCause cause)
     {
         Proposal byHand = Proposals.Manual(cause.Effects, cause.Remedy, cause.Member) with
         {
@@ -150,7 +149,7 @@ internal static class CauseFindings
         };
     }
 
-    private static Proposal FixKubelet(ClusterFacts facts, HostCause cause, Proposal byHand)
+    private static Proposal FixKubelet(StatusFacts facts, HostCause cause, Proposal byHand)
     {
         bool commandsStartPod = byHand.Instructions.Effects.HasFlag(Effect.MayStartPod);
         if (!HasDedicatedHosts(facts) || commandsStartPod)
@@ -179,7 +178,7 @@ internal static class CauseFindings
         return configure.As(KindOfCmdlet(cause)).OrElse(byHand);
     }
 
-    private static Proposal[] StepsToFixPod(ClusterFacts facts, HostCause cause, HostFacts host, Proposal byHand)
+    private static Proposal[] StepsToFixPod(StatusFacts facts, HostCause cause, ExaminedHost host, Proposal byHand)
     {
         if (!HasDedicatedHosts(facts))
         {
@@ -200,7 +199,7 @@ internal static class CauseFindings
         return [byHand];
     }
 
-    private static Proposal FixPeerCertificate(ClusterFacts facts, HostCause cause, HostFacts host)
+    private static Proposal FixPeerCertificate(StatusFacts facts, HostCause cause, ExaminedHost host)
     {
         EtcdMember member = cause.Member;
         Proposal renew = Proposals.OnMembers(
@@ -218,7 +217,7 @@ internal static class CauseFindings
             .OrElse(facts.Commands.Reissue(member, [KubeadmCertificates.PeerName]));
     }
 
-    private static Proposal[] StepsForMissingAddress(ClusterFacts facts, HostCause cause, HostFacts host)
+    private static Proposal[] StepsForMissingAddress(StatusFacts facts, HostCause cause, ExaminedHost host)
     {
         EtcdMember member = cause.Member;
         Proposal change = ChangeAddress(facts, member, cause.NewAddress);
@@ -237,7 +236,7 @@ internal static class CauseFindings
         return [giveBack.If(Questions.AddressIsFree.About(member.Address)), change.If(Questions.HostKeepsNewAddress)];
     }
 
-    private static Proposal ChangeAddress(ClusterFacts facts, EtcdMember member, string? newAddress)
+    private static Proposal ChangeAddress(StatusFacts facts, EtcdMember member, string? newAddress)
     {
         bool isOnlyNode = facts.Topology.Members.Count == 1 && HostKind.Of(facts.Topology) == HostKind.KubernetesNode;
         if (isOnlyNode)
@@ -249,7 +248,7 @@ internal static class CauseFindings
         return newAddress is null ? facts.Commands.Repair(member, Proposals.NewHost) : facts.Commands.Repair(member, newAddress);
     }
 
-    private static bool HasDedicatedHosts(ClusterFacts facts) => HostKind.Of(facts.Topology) == HostKind.Dedicated;
+    private static bool HasDedicatedHosts(StatusFacts facts) => HostKind.Of(facts.Topology) == HostKind.Dedicated;
 
     // A cmdlet that removes the cause also starts the member.
     private static EtcdActionKind KindOfCmdlet(HostCause cause) => cause.Stops.Count > 0 ? EtcdActionKind.Start : EtcdActionKind.Fix;

@@ -7,6 +7,7 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -18,10 +19,10 @@ internal static class CertificateFindings
     private const string RenewCmdlet = "Update-EtcdCertificate";
 
     /// <summary>Returns the earliest expiry time of all certificates that were checked; null unless one of them is a member's.</summary>
-    public static DateTimeOffset? FirstExpiry(ClusterFacts facts)
+    public static DateTimeOffset? FirstExpiry(StatusFacts facts)
     {
         // A member that has lost its data, or has never started, still has its certificates.
-        IEnumerable<HostFacts> withoutData = facts.Hosts.Where(host => facts.Roles.Of(host) == HostRole.Empty && host.IsInstalled);
+        IEnumerable<ExaminedHost> withoutData = facts.Hosts.Where(host => facts.Roles.Of(host) == HostRole.Empty && host.IsInstalled);
         HostCertificate[] onHosts = [.. CertificatesOnHosts(facts), .. withoutData.SelectMany(EtcdCertificatesOf)];
         DateTimeOffset? onPorts = FirstExpiryOnPorts(facts);
         if (onPorts is null && onHosts.All(certificate => certificate.IsCa))
@@ -34,14 +35,14 @@ internal static class CertificateFindings
         return times.Min();
     }
 
-    public static IEnumerable<Finding> FindExpiredCertificates(ClusterFacts facts) => FindByExpiry(facts, CertificateExpired, Critical);
+    public static IEnumerable<Finding> FindExpiredCertificates(StatusFacts facts) => FindByExpiry(facts, CertificateExpired, Critical);
 
-    public static IEnumerable<Finding> FindExpiringCertificates(ClusterFacts facts) => FindByExpiry(facts, CertificateExpiring, Warning);
+    public static IEnumerable<Finding> FindExpiringCertificates(StatusFacts facts) => FindByExpiry(facts, CertificateExpiring, Warning);
 
     /// <summary>Finds the certificate and key files with which etcd cannot start. A running etcd may keep working without them.</summary>
-    public static IEnumerable<Finding> FindUnusableFiles(ClusterFacts facts)
+    public static IEnumerable<Finding> FindUnusableFiles(StatusFacts facts)
     {
-        foreach (HostFacts host in facts.Members)
+        foreach (ExaminedHost host in facts.Members)
         {
             List<FileProblem> problems = [.. UnloadableFiles(host)];
             if (!facts.IsHealthy(host.Member))
@@ -60,7 +61,7 @@ internal static class CertificateFindings
     }
 
     /// <summary>Finds the certificates on the members' hosts that only an old etcd accepts.</summary>
-    public static IEnumerable<Finding> FindUnsupportedCertificates(ClusterFacts facts)
+    public static IEnumerable<Finding> FindUnsupportedCertificates(StatusFacts facts)
     {
         FileProblem[] problems = [.. facts.Members.SelectMany(UnsupportedFiles)];
 
@@ -90,14 +91,14 @@ internal static class CertificateFindings
     /// Checks whether the quorum is unknown because the members refuse EtcdHa's own client certificate. A member that is down refuses
     /// nothing, so a majority is enough.
     /// </summary>
-    public static bool IsClientRefused(ClusterFacts facts)
+    public static bool IsClientRefused(StatusFacts facts)
     {
         int refusals = facts.Health.Count(row => row.IsClientRefused);
         bool hasAnyAnswered = facts.Health.Any(row => row.MemberId is not null);
         return QuorumRule.IsMajority(refusals, facts.Topology.Members.Count) && !hasAnyAnswered;
     }
 
-    public static IEnumerable<Finding> FindRefusedClientCertificate(ClusterFacts facts)
+    public static IEnumerable<Finding> FindRefusedClientCertificate(StatusFacts facts)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
         if (!IsClientRefused(facts) || !QuorumFindings.CanJudgeMembers(facts))
@@ -125,7 +126,7 @@ internal static class CertificateFindings
         };
     }
 
-    public static IEnumerable<Finding> FindApiServerCertificateProblems(ClusterFacts facts) =>
+    public static IEnumerable<Finding> FindApiServerCertificateProblems(StatusFacts facts) =>
         from host in facts.ControlPlane
         from certificate in host.Certificates
         from problem in certificate.Findings
@@ -138,7 +139,7 @@ internal static class CertificateFindings
         or EtcdCertificateState.MultipleCas);
 
     /// <summary>Returns the step that gives an API server valid etcd certificates.</summary>
-    public static Proposal FixApiServer(ClusterFacts facts, ControlPlaneCheck host, EtcdCertificateState state)
+    public static Proposal FixApiServer(StatusFacts facts, ControlPlaneCheck host, EtcdCertificateState state)
     {
         const string Name = KubeadmCertificates.ApiServerClientName;
         if (facts.Topology.ManagedBy == EtcdManager.Kubeadm && host.Member is { } node)
@@ -164,7 +165,7 @@ internal static class CertificateFindings
     }
 
     // The alternative is to copy the certificate from the staging folder, which needs no CA key.
-    private static bool ShouldRenewApiServerCertificate(ClusterFacts facts, ControlPlaneCheck host, EtcdCertificateState state)
+    private static bool ShouldRenewApiServerCertificate(StatusFacts facts, ControlPlaneCheck host, EtcdCertificateState state)
     {
         // The staging folder probably has the same unsupported certificate.
         if (state == EtcdCertificateState.Unsupported)
@@ -187,7 +188,7 @@ internal static class CertificateFindings
         return staged is null || ExpiryFindingOf(facts, staged.NotAfter) is not null;
     }
 
-    private static IEnumerable<Finding> FindByExpiry(ClusterFacts facts, EtcdFindingId id, EtcdFindingSeverity severity)
+    private static IEnumerable<Finding> FindByExpiry(StatusFacts facts, EtcdFindingId id, EtcdFindingSeverity severity)
     {
         HostCertificate[] due = [.. CertificatesOnHosts(facts).Where(certificate => ExpiryFindingOf(facts, certificate.NotAfter) == id)];
 
@@ -222,7 +223,7 @@ internal static class CertificateFindings
         }
     }
 
-    private static bool IsReportedElsewhere(ClusterFacts facts, EtcdCertificateStatus certificate, EtcdCertificateState state)
+    private static bool IsReportedElsewhere(StatusFacts facts, EtcdCertificateStatus certificate, EtcdCertificateState state)
     {
         // TrustFindings reports further CAs.
         if (state == EtcdCertificateState.MultipleCas)
@@ -236,7 +237,7 @@ internal static class CertificateFindings
     }
 
     private static Finding ReportApiServerCertificate(
-        ClusterFacts facts, ControlPlaneCheck host, EtcdCertificateStatus certificate, EtcdCertificateState state, string problem)
+        StatusFacts facts, ControlPlaneCheck host, EtcdCertificateStatus certificate, EtcdCertificateState state, string problem)
     {
         EtcdFindingId id = state switch
         {
@@ -264,14 +265,14 @@ internal static class CertificateFindings
         return new Finding(id, severity, host.Host, evidence, FixApiServer(facts, host, state));
     }
 
-    private static IEnumerable<FileProblem> UnloadableFiles(HostFacts host) =>
+    private static IEnumerable<FileProblem> UnloadableFiles(ExaminedHost host) =>
         from file in host.CertificateFiles
         from problem in file.Findings
         where problem.State is EtcdCertificateState.Missing or EtcdCertificateState.Unreadable or EtcdCertificateState.KeyMismatch
         select new FileProblem(host.Member, file.Name, $"{file.Path}: {problem.Text}");
 
     // etcd starts with these certificates, but its clients and peers reject them.
-    private static IEnumerable<FileProblem> RejectedFiles(EtcdTopology topology, HostFacts host)
+    private static IEnumerable<FileProblem> RejectedFiles(EtcdTopology topology, ExaminedHost host)
     {
         foreach (EtcdCertificateStatus file in host.CertificateFiles)
         {
@@ -297,7 +298,7 @@ internal static class CertificateFindings
         return file.Findings.FirstOrDefault(finding => finding.State == EtcdCertificateState.WrongCa)?.Text;
     }
 
-    private static IEnumerable<FileProblem> UnsupportedFiles(HostFacts host)
+    private static IEnumerable<FileProblem> UnsupportedFiles(ExaminedHost host)
     {
         foreach ((string name, PlacedCertificate file) in host.Certificates.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
@@ -313,7 +314,7 @@ internal static class CertificateFindings
         }
     }
 
-    private static Proposal ReplaceFiles(ClusterFacts facts, HostFacts host, List<FileProblem> problems)
+    private static Proposal ReplaceFiles(StatusFacts facts, ExaminedHost host, List<FileProblem> problems)
     {
         string[] leaves = [.. problems.Select(problem => problem.Name).Intersect(KubeadmCertificates.LeafNames)];
         bool areAllLeaves = problems.All(problem => leaves.Contains(problem.Name));
@@ -336,7 +337,7 @@ internal static class CertificateFindings
     private static Proposal Renew(string description, params EtcdMember[] members)
         => Proposals.OnMembers(description, RenewCmdlet, new(ClusterOperation.RenewCertificates, members));
 
-    private static Proposal RotateCa(ClusterFacts facts)
+    private static Proposal RotateCa(StatusFacts facts)
     {
         Proposal rotate = facts.Commands.OnCluster("Replace the CA.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa);
         CertificateDocument? ca = facts.Staged.Ca?.Document ?? facts.Members.Select(host => host.Ca?.Document).FirstOrDefault();
@@ -352,7 +353,7 @@ internal static class CertificateFindings
     }
 
     // Returns null for a certificate that is valid for long enough.
-    private static EtcdFindingId? ExpiryFindingOf(ClusterFacts facts, DateTimeOffset notAfter)
+    private static EtcdFindingId? ExpiryFindingOf(StatusFacts facts, DateTimeOffset notAfter)
     {
         if (notAfter < facts.Now)
         {
@@ -362,21 +363,21 @@ internal static class CertificateFindings
         return notAfter < facts.Now + CertificateReview.ExpiryWarningPeriod ? CertificateExpiring : null;
     }
 
-    private static string DescribeExpiry(ClusterFacts facts, DateTimeOffset notAfter)
+    private static string DescribeExpiry(StatusFacts facts, DateTimeOffset notAfter)
     {
         string verb = notAfter < facts.Now ? "expired" : "expires";
         return string.Create(CultureInfo.InvariantCulture, $"{verb} on {notAfter.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
     }
 
     // The certificates that the members present on their ports are known even if the hosts were not inspected.
-    private static DateTimeOffset? FirstExpiryOnPorts(ClusterFacts facts)
+    private static DateTimeOffset? FirstExpiryOnPorts(StatusFacts facts)
         => facts.Health.Select(row => row.CertificateNotAfter).Append(facts.CertificateNotAfter).Min();
 
-    private static IEnumerable<HostCertificate> CertificatesOnHosts(ClusterFacts facts)
+    private static IEnumerable<HostCertificate> CertificatesOnHosts(StatusFacts facts)
         => facts.Hosts.Where(host => facts.Roles.Of(host) is HostRole.Member or HostRole.Unknown)
             .SelectMany(host => EtcdCertificatesOf(host).Concat(KubernetesCertificatesOf(facts, host)));
 
-    private static IEnumerable<HostCertificate> EtcdCertificatesOf(HostFacts host)
+    private static IEnumerable<HostCertificate> EtcdCertificatesOf(ExaminedHost host)
     {
         foreach ((string name, PlacedCertificate file) in host.Certificates)
         {
@@ -391,7 +392,7 @@ internal static class CertificateFindings
         }
     }
 
-    private static IEnumerable<HostCertificate> KubernetesCertificatesOf(ClusterFacts facts, HostFacts host)
+    private static IEnumerable<HostCertificate> KubernetesCertificatesOf(StatusFacts facts, ExaminedHost host)
     {
         if (host.Node is null)
         {

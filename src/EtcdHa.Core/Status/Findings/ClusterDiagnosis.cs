@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Findings;
 
@@ -11,7 +11,7 @@ internal static class ClusterDiagnosis
 {
     // In the order in which the findings should be resolved: causes come before their symptoms. A finding with BlocksLaterSteps blocks
     // only the steps of the findings after it.
-    private static readonly Func<ClusterFacts, IEnumerable<Finding>>[] Rules =
+    private static readonly Func<StatusFacts, IEnumerable<Finding>>[] Rules =
     [
         // What may make the other findings wrong or temporary
         NotCheckedFindings.FindFailedProxies,
@@ -95,9 +95,9 @@ internal static class ClusterDiagnosis
         AccessFindings.FindTunneledMembers,
     ];
 
-    public static IReadOnlyList<EtcdFinding> Diagnose(ClusterFacts facts) => Diagnose(facts, Rules);
+    public static IReadOnlyList<EtcdFinding> Diagnose(StatusFacts facts) => Diagnose(facts, Rules);
 
-    public static IReadOnlyList<EtcdFinding> Diagnose(ClusterFacts facts, IEnumerable<Func<ClusterFacts, IEnumerable<Finding>>> rules)
+    public static IReadOnlyList<EtcdFinding> Diagnose(StatusFacts facts, IEnumerable<Func<StatusFacts, IEnumerable<Finding>>> rules)
     {
         if (facts.Failure is { } failure)
         {
@@ -106,7 +106,7 @@ internal static class ClusterDiagnosis
         }
 
         List<Finding> findings = [];
-        foreach (Func<ClusterFacts, IEnumerable<Finding>> rule in rules)
+        foreach (Func<StatusFacts, IEnumerable<Finding>> rule in rules)
         {
             try
             {
@@ -121,7 +121,7 @@ internal static class ClusterDiagnosis
         return Planner.Plan(facts, findings);
     }
 
-    public static EtcdClusterState StateOf(ClusterFacts facts, IReadOnlyList<EtcdFinding> findings)
+    public static EtcdClusterState StateOf(StatusFacts facts, IReadOnlyList<EtcdFinding> findings)
     {
         // If one side of a split is a majority of the members, that side is still the cluster.
         bool hasMajority = facts.Topology.Members.Count(facts.IsHealthy) >= facts.Majority;

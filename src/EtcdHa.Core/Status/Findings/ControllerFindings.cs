@@ -1,10 +1,10 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -18,7 +18,7 @@ internal static class ControllerFindings
         "List all control plane hosts under controlPlane in the topology file, and check that SSH works there. "
             + "Then run Get-EtcdCluster again.");
 
-    public static IEnumerable<Finding> Find(ClusterFacts facts)
+    public static IEnumerable<Finding> Find(StatusFacts facts)
     {
         Finding? objectRestore = FindObjectRestore(facts) ?? FindObjectRestoreOnUncheckedHosts(facts);
         Finding?[] findings = [objectRestore, FindExternalRestore(facts)];
@@ -26,11 +26,11 @@ internal static class ControllerFindings
     }
 
     // The commands that resume a restore use only these hosts.
-    private static IEnumerable<ControlPlaneCheck> ListedHosts(ClusterFacts facts) => facts.ControlPlane.Where(host => host.IsListed);
+    private static IEnumerable<ControlPlaneCheck> ListedHosts(StatusFacts facts) => facts.ControlPlane.Where(host => host.IsListed);
 
     private static string Names(IEnumerable<ControlPlaneCheck> hosts) => string.Join(", ", hosts.Select(host => host.Host));
 
-    private static Finding? FindObjectRestore(ClusterFacts facts)
+    private static Finding? FindObjectRestore(StatusFacts facts)
     {
         StoppedControlPlane pods = StoppedControlPlane.ForObjectRestore;
         ControlPlaneCheck[] stopped = [.. ListedHosts(facts).Where(host => host.Stopped.Contains(pods))];
@@ -72,7 +72,7 @@ internal static class ControllerFindings
     }
 
     // An abandoned restore can leave its record on the members' hosts, so that record counts only if the control plane is unknown.
-    private static Finding? FindObjectRestoreOnUncheckedHosts(ClusterFacts facts)
+    private static Finding? FindObjectRestoreOnUncheckedHosts(StatusFacts facts)
     {
         int failed = ListedHosts(facts).Count(host => host.Failure is not null);
         bool isUnknown = failed == facts.Topology.ControlPlaneHosts().Count;
@@ -87,7 +87,7 @@ internal static class ControllerFindings
             ListHosts);
     }
 
-    private static Finding? FindExternalRestore(ClusterFacts facts)
+    private static Finding? FindExternalRestore(StatusFacts facts)
     {
         StoppedControlPlane pods = StoppedControlPlane.ForExternalRestore;
         ControlPlaneCheck[] hosts = [.. ListedHosts(facts).Where(host => host.Stopped.Contains(pods))];

@@ -1,9 +1,10 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -17,7 +18,7 @@ internal static class ControllerHoldFindings
 
     private static readonly StoppedControlPlane Pods = StoppedControlPlane.Held;
 
-    public static IEnumerable<Finding> Find(ClusterFacts facts)
+    public static IEnumerable<Finding> Find(StatusFacts facts)
     {
         ControlPlaneCheck[] held = [.. facts.ControlPlane.Where(host => host.Stopped.Contains(Pods))];
         if (held.Length == 0)
@@ -26,7 +27,7 @@ internal static class ControllerHoldFindings
         }
 
         ControlPlaneCheck[] notHeld = [.. facts.ControlPlane.Where(host => host.ApiServer?.Exists == true).Except(held)];
-        var forecast = DeletionForecast.Best(held);
+        var forecast = ControlPlaneCheck.BestForecast(held);
         string scope = notHeld.Length > 0 ? $"but not on {Names(notHeld)}" : "so Kubernetes creates no Pods";
         string evidence = $"{Pods} are stopped on {Names(held)} for the restore of a salvaged backup, {scope}. {Summarize(forecast)}";
 
@@ -65,7 +66,7 @@ internal static class ControllerHoldFindings
         return Proposals.Manual(Effect.ChangesObjects, Task).If(Questions.OlderBackupExists);
     }
 
-    private static string? WhyHoldMustStay(ClusterFacts facts, ControlPlaneCheck host, DeletionForecast? forecast)
+    private static string? WhyHoldMustStay(StatusFacts facts, ControlPlaneCheck host, DeletionForecast? forecast)
     {
         int? volumesAtRisk = host.Objects?.VolumesAtRisk;
         if (volumesAtRisk > 0)
@@ -99,7 +100,7 @@ internal static class ControllerHoldFindings
         return null;
     }
 
-    private static Proposal EndHold(ClusterFacts facts, ControlPlaneCheck[] held, DeletionForecast? forecast)
+    private static Proposal EndHold(StatusFacts facts, ControlPlaneCheck[] held, DeletionForecast? forecast)
     {
         Proposal end = Proposals.Shell(
             $"End the hold: start {Pods} again.", held, ShellSteps.Sudo(Effect.StartsControlPlane, ShellSteps.Shell(Pods.ManualStart)));
@@ -166,11 +167,11 @@ internal static class ControllerHoldFindings
         return string.Join(", and ", parts);
     }
 
-    private static EtcdMember[] MembersWithRecord(ClusterFacts facts)
+    private static EtcdMember[] MembersWithRecord(StatusFacts facts)
         => [.. facts.Members.Where(host => host.Recorded(OperationKind.ControllerHold) is not null).Select(host => host.Member)];
 
     // The members' record can outlive the hold, so it counts only if the control plane is unknown.
-    private static IEnumerable<Finding> FindHoldOnUncheckedHosts(ClusterFacts facts)
+    private static IEnumerable<Finding> FindHoldOnUncheckedHosts(StatusFacts facts)
     {
         if (MembersWithRecord(facts).Length > 0 && facts.ControlPlane.All(host => host.ApiServer is null))
         {

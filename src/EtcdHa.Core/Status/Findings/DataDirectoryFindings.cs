@@ -1,8 +1,8 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -14,14 +14,14 @@ namespace EtcdHa.Core.Status.Findings;
 /// </summary>
 internal static class DataDirectoryFindings
 {
-    public static IEnumerable<Finding> FindConflictingDirectories(ClusterFacts facts)
+    public static IEnumerable<Finding> FindConflictingDirectories(StatusFacts facts)
     {
         if (facts.Topology.ManagedBy == EtcdManager.EtcdHa)
         {
             yield break;
         }
 
-        foreach (HostFacts host in facts.OwnHosts.Where(HasOneDataDirectory))
+        foreach (ExaminedHost host in facts.OwnHosts.Where(HasOneDataDirectory))
         {
             if (host.OtherDirectoryOfUnit(facts.Topology) is { } ofUnit)
             {
@@ -33,7 +33,7 @@ internal static class DataDirectoryFindings
             }
         }
 
-        HostFacts[] serving = [.. facts.OwnHosts.Where(host => facts.IsHealthy(host.Member))];
+        ExaminedHost[] serving = [.. facts.OwnHosts.Where(host => facts.IsHealthy(host.Member))];
         if (serving.Length > 0 && serving.All(host => IgnoresTopologyDirectory(facts, host)))
         {
             yield return ReportTopology(facts, serving);
@@ -41,11 +41,11 @@ internal static class DataDirectoryFindings
     }
 
     // Otherwise the host has no directory to compare, until the operator has chosen a manifest, a volume or a disk.
-    private static bool HasOneDataDirectory(HostFacts host)
+    private static bool HasOneDataDirectory(ExaminedHost host)
         => host.OtherEtcdManifests.Count == 0 && !host.Etcd.KeepsDataInContainer && host.Etcd.MissingMount is null;
 
     // Returns the data directory in the manifest if the running etcd uses another one; otherwise null.
-    private static string? OtherDirectoryOfManifest(ClusterFacts facts, HostFacts host)
+    private static string? OtherDirectoryOfManifest(StatusFacts facts, ExaminedHost host)
     {
         if (!host.Etcd.IsRunning || host.Etcd.Manifest is not { } manifest)
         {
@@ -56,14 +56,14 @@ internal static class DataDirectoryFindings
     }
 
     // Checks whether the topology's data directory has a database, but etcd is configured to use another one.
-    private static bool IgnoresTopologyDirectory(ClusterFacts facts, HostFacts host)
+    private static bool IgnoresTopologyDirectory(StatusFacts facts, ExaminedHost host)
     {
         bool runsAsConfigured = HasOneDataDirectory(host) && !host.Etcd.IsDisplaced && OtherDirectoryOfManifest(facts, host) is null;
         bool runsOnOtherData = host.Etcd.Own.Count == 1 && host.Etcd.Own[0].UsesOtherData;
         return runsAsConfigured && runsOnOtherData && host.Data.DatabaseSize is not null;
     }
 
-    private static Finding ReportUnit(HostFacts host, string next)
+    private static Finding ReportUnit(ExaminedHost host, string next)
     {
         Proposal back = Proposals.Shell(
             Effect.ChangesHost, "Set the data directory in etcd's settings back to that of the member's data.", [host.Member],
@@ -73,7 +73,7 @@ internal static class DataDirectoryFindings
             back.If(Questions.DirectoryIsUnwanted.About(next)));
     }
 
-    private static Finding ReportManifest(ClusterFacts facts, HostFacts host, string next)
+    private static Finding ReportManifest(StatusFacts facts, ExaminedHost host, string next)
     {
         string task = $"In {MemberItems.ManifestPath} on {host.Member}, set the hostPath of the data volume back to the directory in use.";
         return new(
@@ -82,7 +82,7 @@ internal static class DataDirectoryFindings
             facts.Commands.IfPresentDataIsWanted(Proposals.Manual(Effect.ChangesHost, task, host.Member)));
     }
 
-    private static Finding ReportTopology(ClusterFacts facts, HostFacts[] serving)
+    private static Finding ReportTopology(StatusFacts facts, ExaminedHost[] serving)
     {
         string directory = facts.Topology.DataDir;
         HostEtcd etcd = serving[0].Etcd;

@@ -23,12 +23,12 @@ internal static class DataFindings
     private const string CorruptAlarm = "CORRUPT";
 
     /// <summary>Returns the database that is closest to its quota; null if no member reported a size.</summary>
-    public static DatabaseUse? FullestDatabase(ClusterFacts facts) => facts.Health.Where(row => row.DbSize is not null)
+    public static DatabaseUse? FullestDatabase(StatusFacts facts) => facts.Health.Where(row => row.DbSize is not null)
         .Select(row => new DatabaseUse(row.Member, row.DbSize!.Value, row.DbSizeQuota ?? QuotaOf(facts, row.Member), row.DbSizeInUse))
         .MaxBy(database => (double)database.Size / database.Quota);
 
     /// <summary>Returns the number of Raft entries that the slowest member has not applied yet; null if unknown.</summary>
-    public static ulong? LargestLag(ClusterFacts facts)
+    public static ulong? LargestLag(StatusFacts facts)
     {
         // While clients write, the applied index can exceed the Raft index, because etcd reads the applied index a moment later.
         ulong? newest = facts.Health.Max(row => row.RaftIndex);
@@ -36,20 +36,20 @@ internal static class DataFindings
         return slowest > newest ? 0 : newest - slowest;
     }
 
-    public static IEnumerable<Finding> FindDataLoss(ClusterFacts facts)
+    public static IEnumerable<Finding> FindDataLoss(StatusFacts facts)
     {
         if (facts.MayHaveLostData && !facts.Membership.IsSplit)
         {
             yield return ReportDataLoss(facts);
         }
-        else if (facts.UidKeys.Count == 0 && facts.UidKeyError is { } error && !AccessFindings.IsAuthError(error))
+        else if (facts.UidKeys is Failed(var error) && !AccessFindings.IsAuthError(error))
         {
             yield return new Finding(CheckFailed, NotChecked, null, $"the cluster was not checked for lost data: {error}");
         }
     }
 
     /// <summary>Reports hosts that run an earlier cluster ID. Until the topology has that ID, their data cannot be examined.</summary>
-    public static IEnumerable<Finding> FindRevertedHosts(ClusterFacts facts)
+    public static IEnumerable<Finding> FindRevertedHosts(StatusFacts facts)
     {
         if (!facts.IsReverted || facts.Membership.IsSplit || UnfinishedRule.IsRestoring(facts))
         {
@@ -65,7 +65,7 @@ internal static class DataFindings
         };
     }
 
-    public static IEnumerable<Finding> FindBackupsOfRestoredCopies(ClusterFacts facts)
+    public static IEnumerable<Finding> FindBackupsOfRestoredCopies(StatusFacts facts)
     {
         // The copies are ranked, so the first one of each timeline is its best.
         IEnumerable<SnapshotCopy> backups = facts.Copies.OfType<SnapshotCopy>()
@@ -80,7 +80,7 @@ internal static class DataFindings
         }
     }
 
-    public static IEnumerable<Finding> FindInconsistentData(ClusterFacts facts)
+    public static IEnumerable<Finding> FindInconsistentData(StatusFacts facts)
     {
         if (facts.Data.DisputedSides.Count > 0)
         {
@@ -88,21 +88,21 @@ internal static class DataFindings
             yield break;
         }
 
-        foreach (EtcdDataComparison row in facts.Comparison.Where(row => row.State == EtcdDataState.Inconsistent))
+        foreach (EtcdDataComparison row in facts.Data.Compared.Where(row => row.State == EtcdDataState.Inconsistent))
         {
             yield return new Finding(
                 DataInconsistent, Critical, row.Name, "the member's data differs from that of the majority",
                 facts.Commands.Repair(row.Member!).Noting("Its own data is renamed, not deleted."));
         }
 
-        EtcdMember[] disputed = [.. facts.Comparison.Where(row => row.State == EtcdDataState.NoMajority).Select(row => row.Member!)];
+        EtcdMember[] disputed = [.. facts.Data.Compared.Where(row => row.State == EtcdDataState.NoMajority).Select(row => row.Member!)];
         if (disputed.Length > 0)
         {
             yield return ReportDisputedData(facts, disputed);
         }
     }
 
-    public static IEnumerable<Finding> FindDatabaseProblems(ClusterFacts facts)
+    public static IEnumerable<Finding> FindDatabaseProblems(StatusFacts facts)
     {
         string[] alarms = [.. facts.Health.SelectMany(row => row.Alarms).Distinct()];
         foreach (string alarm in alarms)
@@ -125,7 +125,7 @@ internal static class DataFindings
         }
     }
 
-    private static Finding ReportDataLoss(ClusterFacts facts)
+    private static Finding ReportDataLoss(StatusFacts facts)
     {
         string evidence = $"the cluster may have lost data: {DescribeDataLoss(facts)}";
 
@@ -150,7 +150,7 @@ internal static class DataFindings
         };
     }
 
-    private static string DescribeDataLoss(ClusterFacts facts)
+    private static string DescribeDataLoss(StatusFacts facts)
     {
         if (facts.Data.Break is { } timelineBreak)
         {
@@ -171,7 +171,7 @@ internal static class DataFindings
         return ahead?.Damaged is { Revision: null } ? $"{ahead} is damaged" : $"{ahead} has a higher revision";
     }
 
-    private static Proposal KeepPresentData(ClusterFacts facts)
+    private static Proposal KeepPresentData(StatusFacts facts)
     {
         if (facts.ListVerdict.Is(MemberListDoubt.StartedAlone))
         {
@@ -188,22 +188,22 @@ internal static class DataFindings
     }
 
     // Such a member hangs or crashes only until the others' Raft log is as long as its own.
-    private static IEnumerable<Proposal> StopMembersWithLostData(ClusterFacts facts)
+    private static IEnumerable<Proposal> StopMembersWithLostData(StatusFacts facts)
         => from member in facts.Topology.Members
            where facts.Data.WouldMixData(member) && facts.IsKeptRunning(member)
            select facts.Commands.Stop(member).Noting("It has the lost data, and would soon mix it with the others' writes.");
 
     // A damaged database can look empty to etcd, which then overwrites what is left of the old data.
-    private static Proposal StopEmptiedMembers(ClusterFacts facts)
+    private static Proposal StopEmptiedMembers(StatusFacts facts)
     {
-        HostFacts[] running = [.. facts.OwnHosts.Where(host => host.Etcd.IsRunning)];
+        ExaminedHost[] running = [.. facts.OwnHosts.Where(host => host.Etcd.IsRunning)];
         Proposal stop = facts.Commands.StopByHand(
             "Stop etcd now, because it overwrites what is left of the old data, and copy its directory to /root. The cluster is then "
                 + "unavailable.",
             running, ShellSteps.CopyData(facts.Topology));
 
         // IsEmptied needs a listed control plane host. Without one, a record or a backup has shown the loss.
-        bool hasNewKubernetes = facts.Kubernetes?.WithoutKubeadmSince is not null && facts.Data.Break is not { HasOldData: true };
+        bool hasNewKubernetes = facts.Kubernetes.OrNull?.WithoutKubeadmSince is not null && facts.Data.Break is not { HasOldData: true };
         bool hasStartedEmpty = facts.IsEmptied || hasNewKubernetes;
         return stop.When(hasStartedEmpty && running.Length > 0).If(Questions.DataWasLost) with
         {
@@ -213,7 +213,7 @@ internal static class DataFindings
     }
 
     // Returns a sentence to append to the evidence; empty if no timer copies backups to other storage.
-    private static string OffSiteExpiryWarning(ClusterFacts facts)
+    private static string OffSiteExpiryWarning(StatusFacts facts)
     {
         bool copiesBackups = facts.Topology.BackupSchedule?.Copy is not null
             || facts.OwnHosts.Any(host => host.AppliedSettings.Schedule?.Copy is not null);
@@ -223,7 +223,7 @@ internal static class DataFindings
     }
 
     // Without a majority, any member may have the only good copy. Recommend nothing that discards data without a question.
-    private static Finding ReportDisputedData(ClusterFacts facts, EtcdMember[] disputed)
+    private static Finding ReportDisputedData(StatusFacts facts, EtcdMember[] disputed)
     {
         Proposal backUp = Proposals.Manual(
             Effect.Reads, "Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member.", disputed);
@@ -235,14 +235,14 @@ internal static class DataFindings
             backUp, restore);
     }
 
-    private static Proposal[] StepsForAlarm(ClusterFacts facts, string alarm)
+    private static Proposal[] StepsForAlarm(StatusFacts facts, string alarm)
     {
         if (alarm == NoSpaceAlarm)
         {
             return StepsToFreeSpace(facts);
         }
 
-        bool isConsistent = facts.Comparison.Count > 0 && facts.Comparison.All(row => row.State == EtcdDataState.Consistent);
+        bool isConsistent = facts.Data.Compared.Count > 0 && facts.Data.Compared.All(row => row.State == EtcdDataState.Consistent);
         if (alarm == CorruptAlarm && isConsistent)
         {
             return [ClearAlarm(facts, "Clear the alarm, because all members have the same data.")];
@@ -251,7 +251,7 @@ internal static class DataFindings
         return [ClearAlarm(facts, "Clear the alarm.").Blocked("the members are not known to have the same data")];
     }
 
-    private static Proposal[] StepsToFreeSpace(ClusterFacts facts)
+    private static Proposal[] StepsToFreeSpace(StatusFacts facts)
     {
         Proposal recover =
             ClearAlarm(facts, "Compact old revisions, defragment the database, and clear the alarm. The current values are kept.")
@@ -275,7 +275,7 @@ internal static class DataFindings
         ];
     }
 
-    private static Finding ReportNearQuota(ClusterFacts facts, DatabaseUse database)
+    private static Finding ReportNearQuota(StatusFacts facts, DatabaseUse database)
     {
         bool wouldShrinkEnough = database.InUse is { } inUse && !IsNearQuota(inUse, database.Quota);
         Proposal defragment = facts.Commands.Defragment("Defragment the databases.", isOffline: false)
@@ -286,20 +286,20 @@ internal static class DataFindings
             defragment.When(wouldShrinkEnough).OrElse(RaiseQuota(facts)), ListUsage(facts));
     }
 
-    private static Proposal ClearAlarm(ClusterFacts facts, string description)
+    private static Proposal ClearAlarm(StatusFacts facts, string description)
         => facts.Commands.OnCluster(description, "Clear-EtcdAlarm", ClusterOperation.Operate);
 
-    private static Proposal RaiseQuota(ClusterFacts facts)
+    private static Proposal RaiseQuota(StatusFacts facts)
         => facts.Commands.Apply($"Raise {EtcdQuota.Flag} in {facts.Commands.Settings}, unless you can delete unneeded keys.");
 
-    private static Proposal ListUsage(ClusterFacts facts) => Proposals.ListUsage(facts.BackupFolder).When(!facts.View.IsCorrupt);
+    private static Proposal ListUsage(StatusFacts facts) => Proposals.ListUsage(facts.BackupFolder).When(!facts.View.IsCorrupt);
 
     private static bool IsNearQuota(long size, long quota) => size >= QuotaWarningRatio * quota;
 
     private static ulong? AppliedIndexOf(EtcdEndpointHealth row) => row.RaftAppliedIndex ?? row.RaftIndex;
 
     // The topology counts only if the host was not inspected, because it may have a quota that has not been applied yet.
-    private static long QuotaOf(ClusterFacts facts, EtcdMember? member)
+    private static long QuotaOf(StatusFacts facts, EtcdMember? member)
     {
         member ??= facts.Topology.Members[0];
         return facts.HostOf(member)?.Etcd.Quota ?? EtcdQuota.Of(facts.Topology, member);

@@ -1,9 +1,9 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Transport.Shell.PosixShell;
 
 namespace EtcdHa.Core.Status.Findings;
@@ -13,9 +13,9 @@ internal static class DiskErrorFindings
 {
     private const int MaxFiles = 3;
 
-    public static IEnumerable<Finding> FindUnreadableData(ClusterFacts facts)
+    public static IEnumerable<Finding> FindUnreadableData(StatusFacts facts)
     {
-        foreach (HostFacts host in facts.Hosts)
+        foreach (ExaminedHost host in facts.Hosts)
         {
             if (host.Etcd.ReadFailure is { } failure)
             {
@@ -29,9 +29,9 @@ internal static class DiskErrorFindings
         }
     }
 
-    public static IEnumerable<Finding> FindUnreadableRecordsAndBackups(ClusterFacts facts)
+    public static IEnumerable<Finding> FindUnreadableRecordsAndBackups(StatusFacts facts)
     {
-        foreach (HostFacts host in facts.Hosts.Where(host => host.ReadFailures.Count > 0))
+        foreach (ExaminedHost host in facts.Hosts.Where(host => host.ReadFailures.Count > 0))
         {
             string failures = TerminalText.List(host.ReadFailures, MaxFiles);
             yield return new Finding(
@@ -44,7 +44,7 @@ internal static class DiskErrorFindings
     private static Proposal ReadKernelLog(EtcdMember member) => Proposals.Shell(
         Effect.Reads, "Read the kernel log, and fix any fault of the storage.", [member], "journalctl -k -p warning -n 30 --no-pager");
 
-    private static Proposal[] StepsToRecover(ClusterFacts facts, HostFacts host, ReadFailure failure)
+    private static Proposal[] StepsToRecover(StatusFacts facts, ExaminedHost host, ReadFailure failure)
     {
         EtcdMember member = host.Member;
         if (facts.IsHealthy(member))

@@ -1,10 +1,10 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Status.Findings;
 /// <summary>Finds hosts that differ from the topology or from each other.</summary>
 internal static class DriftFindings
 {
-    public static IEnumerable<Finding> FindDrift(ClusterFacts facts)
+    public static IEnumerable<Finding> FindDrift(StatusFacts facts)
     {
         // An unfinished operation makes the hosts differ on purpose, and LocalStateFindings reports an outdated topology.
         if (HasUnfinishedOperation(facts) || IsTopologyOutdated(facts) || !QuorumFindings.CanJudgeMembers(facts))
@@ -38,7 +38,7 @@ internal static class DriftFindings
     }
 
     /// <summary>Finds the members that are down, and share no CA with the others. Each host alone can look valid.</summary>
-    public static IEnumerable<Finding> FindMembersWithOtherCa(ClusterFacts facts)
+    public static IEnumerable<Finding> FindMembersWithOtherCa(StatusFacts facts)
     {
         EtcdMember[] members = [.. HostsWithOtherCa(facts).Select(host => host.Member)];
         if (members.Length == 0)
@@ -46,7 +46,7 @@ internal static class DriftFindings
             yield break;
         }
 
-        HostFacts usual = HostWithUsualCa(facts)!;
+        ExaminedHost usual = HostWithUsualCa(facts)!;
         string path = members[0].PathOf(facts.Topology, KubeadmCertificates.CaCertificateFile);
         yield return new Finding(
             HostsDiffer, facts.HasQuorum ? Warning : Critical, null,
@@ -59,7 +59,7 @@ internal static class DriftFindings
         };
     }
 
-    private static Proposal[] StepsToReplaceCa(ClusterFacts facts, EtcdMember[] members, HostFacts usual)
+    private static Proposal[] StepsToReplaceCa(StatusFacts facts, EtcdMember[] members, ExaminedHost usual)
     {
         string names = Proposals.Names(members);
         bool isStaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa && facts.Roles.TrustsStagedCa(usual) == true;
@@ -90,7 +90,7 @@ internal static class DriftFindings
         return [issue, stop, copy.With("ReplaceCa", true), facts.Commands.Start(members)];
     }
 
-    private static HostFacts[] HostsWithOtherCa(ClusterFacts facts)
+    private static ExaminedHost[] HostsWithOtherCa(StatusFacts facts)
     {
         if (HasUnfinishedOperation(facts) || HostWithUsualCa(facts)?.Ca is not { } usual)
         {
@@ -101,19 +101,19 @@ internal static class DriftFindings
     }
 
     // A majority with one CA may have a quorum that the workstation cannot see, so it outranks the staging folder.
-    private static HostFacts? HostWithUsualCa(ClusterFacts facts)
+    private static ExaminedHost? HostWithUsualCa(StatusFacts facts)
     {
-        HostFacts[] hosts = [.. HostsWithPeerCa(facts)];
+        ExaminedHost[] hosts = [.. HostsWithPeerCa(facts)];
         return hosts.MaxBy(host => (facts.IsHealthy(host.Member), MayHaveQuorum(host), facts.Roles.TrustsStagedCa(host) == true));
 
-        bool MayHaveQuorum(HostFacts host)
+        bool MayHaveQuorum(ExaminedHost host)
             => facts.Topology.Members.Count - hosts.Count(other => !other.Ca!.Overlaps(host.Ca!)) >= facts.Majority;
     }
 
-    private static IEnumerable<HostFacts> HostsWithPeerCa(ClusterFacts facts)
+    private static IEnumerable<ExaminedHost> HostsWithPeerCa(StatusFacts facts)
         => facts.Members.Where(host => host.Ca?.Document is not null && !host.Member.HasSeparatePeerCa(facts.Topology));
 
-    private static bool HasUnfinishedOperation(ClusterFacts facts)
+    private static bool HasUnfinishedOperation(StatusFacts facts)
     {
         bool isRotatingCa = facts.Staged.IsRotatingCa || UnfinishedRule.RecordedRotation(facts) is not null;
         bool isRestoring = facts.OwnHosts.Any(host => host.Restore is not null || host.IsControlPlaneStopped);
@@ -121,28 +121,28 @@ internal static class DriftFindings
         return isRotatingCa || isRestoring || isUnknown || UnfinishedRule.IsUpgrading(facts) || facts.Claims.Migration is not null;
     }
 
-    private static bool IsTopologyOutdated(ClusterFacts facts)
+    private static bool IsTopologyOutdated(StatusFacts facts)
         => facts.StagingError is not null || facts.IsOtherCluster || FreshnessRule.IdentityDifferences(facts).Any();
 
-    private static IEnumerable<Finding> FindDifferingCas(ClusterFacts facts)
+    private static IEnumerable<Finding> FindDifferingCas(StatusFacts facts)
     {
         Proposal list = Proposals.Inspect("List the certificates, and find the host with the wrong CA.", "Get-EtcdCertificate");
         return CompareHosts(facts, "the CA", facts.Members.Except(HostsWithOtherCa(facts)), CaFingerprintsOf, list);
     }
 
-    private static string? CaFingerprintsOf(HostFacts host)
+    private static string? CaFingerprintsOf(ExaminedHost host)
         => host.Ca is { } ca ? string.Join(" and ", ca.Fingerprints.Order(StringComparer.Ordinal)) : null;
 
-    private static IEnumerable<Finding> FindDifferingImages(ClusterFacts facts)
+    private static IEnumerable<Finding> FindDifferingImages(StatusFacts facts)
     {
-        HostFacts[] hosts = [.. facts.Members.Where(host => host.Image is not null)];
+        ExaminedHost[] hosts = [.. facts.Members.Where(host => host.Image is not null)];
         if (facts.Claims.Of(hosts, host => host.Image) is not { } usual)
         {
             yield break;
         }
 
         string desired = EtcdImage.For(facts.Topology);
-        foreach (HostFacts host in hosts.Where(host => !EtcdImage.AreSame(host.Image!, desired)))
+        foreach (ExaminedHost host in hosts.Where(host => !EtcdImage.AreSame(host.Image!, desired)))
         {
             bool isNewer = EtcdImage.VersionIn(desired) is { } version && host.Version > version;
             bool isLikeOtherHosts = usual.IsUndisputed && host.Image == usual.Value;
@@ -159,7 +159,7 @@ internal static class DriftFindings
     }
 
     // A refresh ignores the image of a single host, and an installation refuses to downgrade it.
-    private static Proposal[] StepsForOddImage(ClusterFacts facts, HostFacts host, bool isNewer)
+    private static Proposal[] StepsForOddImage(StatusFacts facts, ExaminedHost host, bool isNewer)
     {
         Proposal findCause = Proposals.FindCause(host.Member);
         if (!isNewer)
@@ -175,7 +175,7 @@ internal static class DriftFindings
         return [findCause, upgrade.If(Questions.MemberWasUpgraded.About(host.Member)), revert.If(Questions.ChangeIsUnwanted)];
     }
 
-    private static IEnumerable<Finding> FindDifferingSchedules(ClusterFacts facts)
+    private static IEnumerable<Finding> FindDifferingSchedules(StatusFacts facts)
     {
         // If the hosts agree with each other, the topology is outdated or not applied yet. Other findings report that.
         if (facts.Claims.Of(facts.Members, host => host.AppliedSettings.Schedule) is not { } usual || usual.Others.Count == 0)
@@ -185,8 +185,8 @@ internal static class DriftFindings
 
         EtcdBackupScheduleSettings? desired = facts.Topology.BackupSchedule;
         bool contradictsMostHosts = usual.IsMajority && usual.Value != desired;
-        IEnumerable<HostFacts> oddHosts = usual.IsMajority ? usual.Others : facts.Members;
-        foreach (HostFacts host in oddHosts)
+        IEnumerable<ExaminedHost> oddHosts = usual.IsMajority ? usual.Others : facts.Members;
+        foreach (ExaminedHost host in oddHosts)
         {
             // BackupFindings reports a missing timer.
             EtcdBackupScheduleSettings? own = host.AppliedSettings.Schedule;
@@ -207,7 +207,7 @@ internal static class DriftFindings
         }
     }
 
-    private static Proposal OverwriteSchedule(ClusterFacts facts, EtcdMember member, EtcdBackupScheduleSettings own)
+    private static Proposal OverwriteSchedule(StatusFacts facts, EtcdMember member, EtcdBackupScheduleSettings own)
     {
         if (facts.Topology.BackupSchedule is not { } desired)
         {
@@ -226,7 +226,7 @@ internal static class DriftFindings
         return register.WithRequest(register.Request! with { ScheduleEdit = edit });
     }
 
-    private static IEnumerable<Finding> FindInvalidFiles(ClusterFacts facts)
+    private static IEnumerable<Finding> FindInvalidFiles(StatusFacts facts)
     {
         foreach (EtcdFileCheck file in facts.OwnHosts.SelectMany(host => host.FileChecks).Where(file => !file.Passed))
         {
@@ -235,9 +235,10 @@ internal static class DriftFindings
         }
     }
 
-    private static Proposal[] StepsToFixFile(ClusterFacts facts, EtcdFileCheck file)
+    private static Proposal[] StepsToFixFile(StatusFacts facts, EtcdFileCheck file)
     {
-        bool isPlanned = facts.Drift?.Steps.Any(change => change.Member?.Name == file.Member.Name && change.Target == file.Path) == true;
+        bool isPlanned =
+            facts.Drift.OrNull?.Steps.Any(change => change.Member?.Name == file.Member.Name && change.Target == file.Path) == true;
         if (isPlanned)
         {
             return RefreshOrApply(facts);
@@ -249,16 +250,16 @@ internal static class DriftFindings
         return [Proposals.Manual(Effect.ChangesHost, task, file.Member)];
     }
 
-    private static IEnumerable<Finding> FindPendingChanges(ClusterFacts facts)
+    private static IEnumerable<Finding> FindPendingChanges(StatusFacts facts)
     {
-        if (facts.Drift is { IsEmpty: false } plan)
+        if (facts.Drift.OrNull is { IsEmpty: false } plan)
         {
             yield return new Finding(
                 ChangesPending, Warning, null, $"the hosts differ from the topology. {plan.Summary}", RefreshOrApply(facts));
         }
     }
 
-    private static List<Finding> FindDifferingSoftware(ClusterFacts facts)
+    private static List<Finding> FindDifferingSoftware(StatusFacts facts)
     {
         Proposal alignKubelets = Proposals.Manual(Effect.ChangesHost, "Install the same kubelet version on all hosts, one host at a time.");
         List<Finding> findings =
@@ -267,7 +268,7 @@ internal static class DriftFindings
         Proposal alignImages = Proposals.Manual(Effect.ChangesHost, "Pull the same image on all hosts, or pin its digest in the topology.");
 
         // Each tool reports another kind of digest.
-        foreach (IGrouping<(string? Image, string? Tool), HostFacts> sameImage in
+        foreach (IGrouping<(string? Image, string? Tool), ExaminedHost> sameImage in
             facts.OwnHosts.GroupBy(host => (host.Image, host.ImageDigest?.Tool)))
         {
             string subject = $"the digest of {sameImage.Key.Image}";
@@ -278,17 +279,17 @@ internal static class DriftFindings
     }
 
     // Only the operator knows whether the topology or the hosts are correct.
-    private static Proposal[] RefreshOrApply(ClusterFacts facts)
+    private static Proposal[] RefreshOrApply(StatusFacts facts)
     {
         Proposal refresh = facts.Commands.Refresh().If(Questions.HostsWereChanged);
         Proposal apply = ApplyTopology(facts);
 
         // A refresh would overwrite an edit that has not been applied yet.
-        bool isEdited = facts.Drift?.Steps.Any(change => change.Target == facts.Staged.TopologyPath) == true;
+        bool isEdited = facts.Drift.OrNull?.Steps.Any(change => change.Target == facts.Staged.TopologyPath) == true;
         return isEdited ? [apply, refresh] : [refresh, apply];
     }
 
-    private static Proposal ApplyTopology(ClusterFacts facts)
+    private static Proposal ApplyTopology(StatusFacts facts)
         => facts.Commands.InstallManifest(facts.Topology.Members).When(facts.IsComplete) with
         {
             Description = "Apply the topology to the hosts.",
@@ -296,7 +297,7 @@ internal static class DriftFindings
 
     // Returns one finding if the hosts have different values, and otherwise none.
     private static IEnumerable<Finding> CompareHosts(
-        ClusterFacts facts, string subject, IEnumerable<HostFacts> hosts, Func<HostFacts, string?> valueOf, Proposal step)
+        StatusFacts facts, string subject, IEnumerable<ExaminedHost> hosts, Func<ExaminedHost, string?> valueOf, Proposal step)
     {
         IGrouping<string?, EtcdMember>[] groups =
             [.. hosts.GroupBy(valueOf, host => host.Member).Where(group => !string.IsNullOrEmpty(group.Key))];
@@ -306,7 +307,7 @@ internal static class DriftFindings
         }
 
         // The finding names a member only if that member alone differs from most hosts.
-        HostClaim<HostFacts, string?> usual = facts.Claims.Of(hosts.Where(host => valueOf(host) is not null), valueOf)!;
+        HostClaim<ExaminedHost, string?> usual = facts.Claims.Of(hosts.Where(host => valueOf(host) is not null), valueOf)!;
         string? oddMember = usual.IsMajority && usual.Others.Count == 1 ? usual.Others[0].Member.Name : null;
         string values = string.Join("; ", groups.Select(group => $"{group.Key} on {Proposals.Names(group)}"));
         yield return new Finding(HostsDiffer, Warning, oddMember, $"{subject} differs between hosts: {values}", step);

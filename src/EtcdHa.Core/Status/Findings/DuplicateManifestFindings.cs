@@ -1,9 +1,9 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Status.Facts.DuplicateManifests;
 using static EtcdHa.Core.Transport.Shell.PosixShell;
 
@@ -14,13 +14,13 @@ internal static class DuplicateManifestFindings
 {
     private const int MaxChangedLines = 6;
 
-    public static IEnumerable<Finding> FindDuplicatesThatStopEtcd(ClusterFacts facts)
+    public static IEnumerable<Finding> FindDuplicatesThatStopEtcd(StatusFacts facts)
         => facts.OwnHosts.Where(StopsEtcd).Select(host => Report(facts, host));
 
-    public static IEnumerable<Finding> FindOtherDuplicates(ClusterFacts facts)
+    public static IEnumerable<Finding> FindOtherDuplicates(StatusFacts facts)
         => facts.OwnHosts.Where(host => HasDuplicate(host) && !StopsEtcd(host)).Select(host => Report(facts, host));
 
-    private static Finding Report(ClusterFacts facts, HostFacts host)
+    private static Finding Report(StatusFacts facts, ExaminedHost host)
     {
         // If etcd.yaml is a link to another file in the folder, that file is the one to keep.
         OtherManifest own = host.OtherEtcdManifests.FirstOrDefault(other => other.IsLinkTarget)
@@ -50,7 +50,7 @@ internal static class DuplicateManifestFindings
     }
 
     // The manifest that changes the least comes first.
-    private static int RankOf(ClusterFacts facts, HostFacts host, OtherManifest file)
+    private static int RankOf(StatusFacts facts, ExaminedHost host, OtherManifest file)
     {
         if (StartVerdict.RunsFrom(facts, host, file.Text))
         {
@@ -60,7 +60,7 @@ internal static class DuplicateManifestFindings
         return host.Etcd.KeepsItsData(file.Text, facts.Topology) ? 1 : 2;
     }
 
-    private static List<Proposal> StepsToChoose(HostFacts host, OtherManifest[] choices)
+    private static List<Proposal> StepsToChoose(ExaminedHost host, OtherManifest[] choices)
     {
         OtherManifest best = choices[0];
         if (choices.Length == 1)
@@ -79,7 +79,7 @@ internal static class DuplicateManifestFindings
 
     // The kubelet is stopped meanwhile, because it would start etcd from each file that is left for a moment. The name of the file is part
     // of the pod's UID, so etcd may restart even with the same content.
-    private static Proposal KeepOnly(HostFacts host, OtherManifest kept)
+    private static Proposal KeepOnly(ExaminedHost host, OtherManifest kept)
     {
         IEnumerable<string> paths = host.OtherEtcdManifests.Select(file => file.Path).Append(MemberItems.ManifestPath);
         string task = "Keep only etcd.yaml in the manifest folder.";

@@ -1,12 +1,12 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Findings;
 
 /// <summary>Reports encryption keys that the next restart of an API server would lose.</summary>
 internal static class EncryptionFindings
 {
-    public static IEnumerable<Finding> FindKeysOnlyInMemory(ClusterFacts facts)
+    public static IEnumerable<Finding> FindKeysOnlyInMemory(StatusFacts facts)
     {
         foreach (ControlPlaneCheck host in facts.ControlPlane.Where(host => host.KeysOnlyInMemory.Count > 0))
         {

@@ -1,10 +1,11 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -25,10 +26,10 @@ internal static class HostFindings
         ("peer-client-cert-auth", false, "peers may not need a certificate"),
     ];
 
-    public static IEnumerable<Finding> FindLowDiskSpace(ClusterFacts facts)
+    public static IEnumerable<Finding> FindLowDiskSpace(StatusFacts facts)
     {
         string directory = facts.Topology.DataDir;
-        foreach (HostFacts host in facts.OwnHosts)
+        foreach (ExaminedHost host in facts.OwnHosts)
         {
             // A defragmentation, and a snapshot from the leader, each need room for a second copy of the database.
             long needed = MinimumFreeBytes + (host.Data.DatabaseSize ?? 0);
@@ -45,10 +46,10 @@ internal static class HostFindings
         }
     }
 
-    public static IEnumerable<Finding> FindDangerousSettings(ClusterFacts facts)
+    public static IEnumerable<Finding> FindDangerousSettings(StatusFacts facts)
     {
         List<Finding> findings = [];
-        foreach (HostFacts host in facts.OwnHosts)
+        foreach (ExaminedHost host in facts.OwnHosts)
         {
             findings.AddRange(FindDangerousNextStart(facts, host));
             findings.AddRange(FindDangerousUnit(host));
@@ -68,7 +69,7 @@ internal static class HostFindings
         return findings;
     }
 
-    public static IEnumerable<Finding> FindEnabledBootstrap(ClusterFacts facts)
+    public static IEnumerable<Finding> FindEnabledBootstrap(StatusFacts facts)
     {
         if (!facts.IsComplete || facts.Topology.ManagedBy != EtcdManager.EtcdHa)
         {
@@ -76,12 +77,12 @@ internal static class HostFindings
         }
 
         // The remedy restarts the members, which must wait until the operator has chosen the data.
-        if (facts.NeedsRollback || DataComparison.Divergent(facts.Comparison).Count > 0)
+        if (facts.NeedsRollback || DataComparison.Divergent(facts.Data.Compared).Count > 0)
         {
             yield break;
         }
 
-        HostFacts[] hosts = [.. facts.Members.Where(WouldBootstrap)];
+        ExaminedHost[] hosts = [.. facts.Members.Where(WouldBootstrap)];
         if (hosts.Length > 0)
         {
             // Whoever has built a cluster by hand may want the flag of the kubeadm guide.
@@ -95,9 +96,9 @@ internal static class HostFindings
         }
     }
 
-    private static bool WouldBootstrap(HostFacts host) => host.Etcd.NextStart?[InitialClusterState.Flag] == InitialClusterState.New;
+    private static bool WouldBootstrap(ExaminedHost host) => host.Etcd.NextStart?[InitialClusterState.Flag] == InitialClusterState.New;
 
-    private static IEnumerable<Finding> FindDangerousNextStart(ClusterFacts facts, HostFacts host)
+    private static IEnumerable<Finding> FindDangerousNextStart(StatusFacts facts, ExaminedHost host)
     {
         EtcdMember member = host.Member;
         bool isManaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa;
@@ -118,7 +119,7 @@ internal static class HostFindings
         yield return new Finding(DangerousSetting, Warning, member.Name, danger.MessageWithout(member.Name), steps);
     }
 
-    private static bool IsReportedElsewhere(ClusterFacts facts, HostFacts host, EtcdHostException danger)
+    private static bool IsReportedElsewhere(StatusFacts facts, ExaminedHost host, EtcdHostException danger)
     {
         // MountFindings, DiskErrorFindings and ManifestFindings report these faults.
         if (danger.Id is EtcdError.DataDirectoryNotMounted or EtcdError.DataDirectoryUnreadable || host.Etcd.KeepsDataInContainer)
@@ -131,7 +132,7 @@ internal static class HostFindings
             && NextStartRule.DataUnavailable(host.HostName, facts.Topology, host.Member, host.Etcd) is not null;
     }
 
-    private static IEnumerable<Finding> FindDangerousUnit(HostFacts host)
+    private static IEnumerable<Finding> FindDangerousUnit(ExaminedHost host)
     {
         if (host.UnitSettings is { ForcesNewCluster: true })
         {
@@ -144,7 +145,7 @@ internal static class HostFindings
         }
     }
 
-    private static IEnumerable<Finding> FindKubeletProblems(ClusterFacts facts, HostFacts host)
+    private static IEnumerable<Finding> FindKubeletProblems(StatusFacts facts, ExaminedHost host)
     {
         EtcdMember member = host.Member;
         bool hasManifest = host.Etcd.Manifest is not null;
@@ -166,7 +167,7 @@ internal static class HostFindings
         }
     }
 
-    private static IEnumerable<Finding> FindDangerousFlags(ClusterFacts facts, HostFacts host)
+    private static IEnumerable<Finding> FindDangerousFlags(StatusFacts facts, ExaminedHost host)
     {
         foreach ((string flag, bool value, string consequence) in DangerousFlags)
         {
@@ -184,7 +185,7 @@ internal static class HostFindings
         }
     }
 
-    private static Proposal ReinstallManifest(ClusterFacts facts, HostFacts host)
+    private static Proposal ReinstallManifest(StatusFacts facts, ExaminedHost host)
         => facts.Commands.InstallManifest(host.Member).When(facts.IsHealthy(host.Member) && host.Etcd.IsKubeletRunning) with
         {
             Description = $"Install the manifest that the topology describes on {ShellSteps.Hosts}.",

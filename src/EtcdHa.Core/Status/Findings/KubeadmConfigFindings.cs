@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
@@ -23,7 +22,7 @@ internal static class KubeadmConfigFindings
     private const string DataDir = "data-dir";
     private const int MaxFlags = 4;
 
-    public static IEnumerable<Finding> FindOutdatedEndpoints(ClusterFacts facts)
+    public static IEnumerable<Finding> FindOutdatedEndpoints(StatusFacts facts)
     {
         if (facts.ControlPlane.FirstOrDefault(host => host.Answers?.OutdatedEndpoints is not null) is not { } witness)
         {
@@ -38,10 +37,10 @@ internal static class KubeadmConfigFindings
             facts.Commands.OnControlPlane(witness, facts.Commands.UpdateApiServers()));
     }
 
-    public static IEnumerable<Finding> FindDifferingFlags(ClusterFacts facts)
+    public static IEnumerable<Finding> FindDifferingFlags(StatusFacts facts)
     {
         KubeadmFile? shared = facts.SharedKubeadmFile();
-        foreach (HostFacts host in facts.OwnHosts)
+        foreach (ExaminedHost host in facts.OwnHosts)
         {
             KubeadmFile? file = shared ?? FileOnHost(facts, host);
             if (file is null || host.Etcd.Settings is not { } settings)
@@ -74,9 +73,9 @@ internal static class KubeadmConfigFindings
         }
     }
 
-    public static IEnumerable<Finding> FindOverriddenKubelets(ClusterFacts facts)
+    public static IEnumerable<Finding> FindOverriddenKubelets(StatusFacts facts)
     {
-        foreach (HostFacts host in facts.OwnHosts)
+        foreach (ExaminedHost host in facts.OwnHosts)
         {
             if (host.OverridingDropIn is not { } dropIn)
             {
@@ -85,7 +84,7 @@ internal static class KubeadmConfigFindings
 
             EtcdMember member = host.Member;
             string evidence = $"the kubelet ignores kubeadm's kubeconfig because of {dropIn}, so the node cannot register";
-            bool runsControlPlane = host.HasApiServer && facts.Kubernetes is { HasData: true };
+            bool runsControlPlane = host.HasApiServer && facts.Kubernetes.OrNull is { HasData: true };
             if (!runsControlPlane)
             {
                 yield return new Finding(KubeadmConfigDiffers, Info, member.Name, evidence);
@@ -125,7 +124,7 @@ internal static class KubeadmConfigFindings
             ShellSteps.Shell($"cd {KubeadmNode.Folder} && mv manifests/kube-*.yaml kubelet.conf {Aside}"));
     }
 
-    private static KubeadmFile? FileOnHost(ClusterFacts facts, HostFacts host)
+    private static KubeadmFile? FileOnHost(StatusFacts facts, ExaminedHost host)
     {
         if (host.KubeadmFile is not null)
         {
@@ -136,13 +135,13 @@ internal static class KubeadmConfigFindings
         return facts.Membership.IsSplit ? KubeadmFile.TryRead(host.KubeadmConfig, MemberItems.KubeadmConfigPath) : null;
     }
 
-    private static bool ExitsWithoutCause(ClusterFacts facts, HostFacts host)
+    private static bool ExitsWithoutCause(StatusFacts facts, ExaminedHost host)
         => DownMembers.IsCrashLooping(facts, host)
             && !DownMembers.IsExplained(facts, host.Member)
             && StartVerdict.HasUsableData(facts, host.Member);
 
     // Returns the flags with the values that the file has, and that etcd does not have.
-    private static IEnumerable<EtcdNameValue> DifferingFlags(ClusterFacts facts, KubeadmFile file, EtcdCommandLine settings)
+    private static IEnumerable<EtcdNameValue> DifferingFlags(StatusFacts facts, KubeadmFile file, EtcdCommandLine settings)
     {
         // etcd reads the bootstrap flags only at its first start, so they matter only if the cluster lacks a member.
         if (file[InitialCluster] is { } cluster && MissingPeers(facts, cluster, settings).Any())
@@ -163,20 +162,20 @@ internal static class KubeadmConfigFindings
     }
 
     // Returns the names in an initial-cluster value whose hosts neither etcd's own flag nor the member list has.
-    private static IEnumerable<string> MissingPeers(ClusterFacts facts, string initialCluster, EtcdCommandLine settings)
+    private static IEnumerable<string> MissingPeers(StatusFacts facts, string initialCluster, EtcdCommandLine settings)
     {
         IEnumerable<string?> peers =
             InitialClusterFlag.MembersOf(settings).Concat(facts.MemberList ?? []).Select(entry => entry.Host);
         return InitialClusterFlag.Parse(initialCluster).Where(entry => !peers.Contains(entry.Host)).Select(entry => entry.NameOrHost);
     }
 
-    private static string DescribeFlags(ClusterFacts facts, EtcdNameValue[] flags, EtcdCommandLine settings)
+    private static string DescribeFlags(StatusFacts facts, EtcdNameValue[] flags, EtcdCommandLine settings)
     {
         string shown = string.Join("; ", flags.Take(MaxFlags).Select(flag => DescribeFlag(facts, flag, settings)));
         return flags.Length > MaxFlags ? $"{shown}; and {flags.Length - MaxFlags} more" : shown;
     }
 
-    private static string DescribeFlag(ClusterFacts facts, EtcdNameValue flag, EtcdCommandLine settings)
+    private static string DescribeFlag(StatusFacts facts, EtcdNameValue flag, EtcdCommandLine settings)
     {
         if (flag.Name == InitialCluster)
         {

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host.DataDirectory;
@@ -13,7 +12,7 @@ namespace EtcdHa.Core.Status.Findings;
 internal static class LocalStateFindings
 {
     /// <summary>Reports only the most serious way in which the local files are stale.</summary>
-    public static IEnumerable<Finding> FindStaleLocalState(ClusterFacts facts)
+    public static IEnumerable<Finding> FindStaleLocalState(StatusFacts facts)
     {
         // Neither side of a split, nor a cluster that went back in time, shows the topology to be older than the hosts.
         if ((facts.Membership.IsSplit || facts.IsReverted) && !UnfinishedRule.IsRestoring(facts))
@@ -33,9 +32,9 @@ internal static class LocalStateFindings
     }
 
     /// <summary>Reports the peers that only the hosts' configurations name, and that do not answer.</summary>
-    public static IEnumerable<Finding> FindSilentPeers(ClusterFacts facts)
+    public static IEnumerable<Finding> FindSilentPeers(StatusFacts facts)
     {
-        if (facts.Membership.Current is not null || facts.UnlistedMembers.Count > 0 || facts.Topology.MemberListGuessed)
+        if (facts.Membership.Current is not null || facts.UnlistedMembers.OrNull?.Count > 0 || facts.Topology.MemberListGuessed)
         {
             yield break;
         }
@@ -56,7 +55,7 @@ internal static class LocalStateFindings
         }
     }
 
-    private static Finding? FindOtherIdentity(ClusterFacts facts)
+    private static Finding? FindOtherIdentity(StatusFacts facts)
     {
         List<string> differences = IdentityDifferences(facts);
         if (differences.Count == 0)
@@ -82,7 +81,7 @@ internal static class LocalStateFindings
         };
     }
 
-    private static Finding? FindMigratedCluster(ClusterFacts facts)
+    private static Finding? FindMigratedCluster(StatusFacts facts)
     {
         if (!facts.HasLeftOldMembers || facts.Claims.Migration is not null || MayHostsHaveData(facts))
         {
@@ -97,7 +96,7 @@ internal static class LocalStateFindings
             import.If(Questions.ClusterWasMigrated));
     }
 
-    private static bool MayHostsHaveData(ClusterFacts facts)
+    private static bool MayHostsHaveData(StatusFacts facts)
     {
         if (facts.OwnHosts.Any(facts.Roles.HasOwnData))
         {
@@ -113,7 +112,7 @@ internal static class LocalStateFindings
         return facts.Copies.Any(copy => copy.Kind == EtcdDataCopyKind.Directory && !OtherDatabase.IsLeftOnPurpose(copy.Path));
     }
 
-    private static Finding? FindClusterRestoredByHand(ClusterFacts facts)
+    private static Finding? FindClusterRestoredByHand(StatusFacts facts)
     {
         if (OtherCluster.Unconfirmed(facts) is not { } found)
         {
@@ -127,7 +126,7 @@ internal static class LocalStateFindings
             refresh.If(Questions.RestoredByHand));
     }
 
-    private static Finding? FindMissingCa(ClusterFacts facts)
+    private static Finding? FindMissingCa(StatusFacts facts)
     {
         if (facts.Staged.Ca is not null || !facts.Members.Any())
         {
@@ -139,7 +138,7 @@ internal static class LocalStateFindings
         return new Finding(LocalStateStale, severity, null, $"the staging folder {facts.Staged.Path} has no CA", facts.Commands.Refresh());
     }
 
-    private static Finding? FindOutdatedFiles(ClusterFacts facts)
+    private static Finding? FindOutdatedFiles(StatusFacts facts)
     {
         string[] differences = [.. FreshnessRule.FileDifferences(facts)];
         if (differences.Length == 0)
@@ -150,7 +149,7 @@ internal static class LocalStateFindings
         return new Finding(LocalStateStale, Info, null, DescribeDifferences(differences), facts.Commands.Refresh());
     }
 
-    private static List<string> IdentityDifferences(ClusterFacts facts)
+    private static List<string> IdentityDifferences(StatusFacts facts)
     {
         List<string> differences = [.. FreshnessRule.IdentityDifferences(facts)];
         if (differences.Count == 0 && facts.IsOtherCluster && facts.RunningClusterId is not null)

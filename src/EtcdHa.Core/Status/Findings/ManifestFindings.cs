@@ -1,6 +1,5 @@
 using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
@@ -9,6 +8,7 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -18,9 +18,9 @@ namespace EtcdHa.Core.Status.Findings;
 /// <summary>Diagnoses the manifests that a topology cannot describe. An import accepts them, and leaves them to the status.</summary>
 internal static class ManifestFindings
 {
-    public static IEnumerable<Finding> FindBrokenManifests(ClusterFacts facts)
+    public static IEnumerable<Finding> FindBrokenManifests(StatusFacts facts)
     {
-        foreach (HostFacts host in facts.Hosts.Where(host => facts.Roles.OwnerOf(host) != Ownership.Foreign))
+        foreach (ExaminedHost host in facts.Hosts.Where(host => facts.Roles.OwnerOf(host) != Ownership.Foreign))
         {
             Finding? finding = FindDataInContainer(facts, host)
                 ?? FindMovedManifest(facts, host)
@@ -34,7 +34,7 @@ internal static class ManifestFindings
         }
     }
 
-    public static IEnumerable<Finding> FindAssumedSettings(ClusterFacts facts)
+    public static IEnumerable<Finding> FindAssumedSettings(StatusFacts facts)
     {
         foreach (EtcdMember member in facts.Topology.Members.Where(member => member.UnknownSettings is not null))
         {
@@ -46,7 +46,7 @@ internal static class ManifestFindings
     }
 
     // An etcd whose data directory is on no volume starts an empty cluster that looks healthy.
-    private static Finding? FindDataInContainer(ClusterFacts facts, HostFacts host)
+    private static Finding? FindDataInContainer(StatusFacts facts, ExaminedHost host)
     {
         if (!host.Etcd.KeepsDataInContainer)
         {
@@ -92,7 +92,7 @@ internal static class ManifestFindings
     }
 
     // Whether etcd may start depends on its data, so the step only makes the member a stopped one.
-    private static Finding? FindMovedManifest(ClusterFacts facts, HostFacts host)
+    private static Finding? FindMovedManifest(StatusFacts facts, ExaminedHost host)
     {
         EtcdMember member = host.Member;
         bool hasUnfinishedOperation = host.Restore is not null || host.Operations.Count > 0;
@@ -125,7 +125,7 @@ internal static class ManifestFindings
         };
     }
 
-    private static Finding? FindMissingManifest(ClusterFacts facts, HostFacts host)
+    private static Finding? FindMissingManifest(StatusFacts facts, ExaminedHost host)
     {
         if (!HostKind.Of(facts.Topology).HasStaticPod || !facts.IsHealthy(host.Member) || host.Restore is not null)
         {
@@ -155,7 +155,7 @@ internal static class ManifestFindings
     }
 
     // etcd reads the flag only when it starts without data.
-    private static Finding? FindInvalidInitialCluster(ClusterFacts facts, HostFacts host)
+    private static Finding? FindInvalidInitialCluster(StatusFacts facts, ExaminedHost host)
     {
         if ((host.Etcd.NextStart ?? host.UnitSettings) is not { } settings)
         {
@@ -192,7 +192,7 @@ internal static class ManifestFindings
     }
 
     // The search for causes reports the manifest of a member that is down.
-    private static Finding? FindInvalidManifest(ClusterFacts facts, HostFacts host)
+    private static Finding? FindInvalidManifest(StatusFacts facts, ExaminedHost host)
     {
         bool isInvalid = host.Etcd.Manifest is not null && host.Etcd.NextStart is null;
         if (!isInvalid || !facts.IsHealthy(host.Member))

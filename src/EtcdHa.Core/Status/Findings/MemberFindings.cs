@@ -19,7 +19,7 @@ namespace EtcdHa.Core.Status.Findings;
 /// <summary>Diagnoses each member that is not a healthy voter, or that has lost its data while it runs.</summary>
 internal static class MemberFindings
 {
-    public static IEnumerable<Finding> FindMemberProblems(ClusterFacts facts)
+    public static IEnumerable<Finding> FindMemberProblems(StatusFacts facts)
     {
         if (!QuorumFindings.CanJudgeMembers(facts))
         {
@@ -41,7 +41,7 @@ internal static class MemberFindings
     }
 
     /// <summary>Checks whether etcd has exited with an edited manifest, and whether the topology's manifest can replace it.</summary>
-    public static bool CanResetManifest(ClusterFacts facts, HostFacts host)
+    public static bool CanResetManifest(StatusFacts facts, ExaminedHost host)
     {
         if (!host.HasExitedWithEditedManifest || !host.Etcd.IsKubeletRunning)
         {
@@ -71,7 +71,7 @@ internal static class MemberFindings
         };
     }
 
-    private static IEnumerable<Finding> FindUnreachableMembers(ClusterFacts facts)
+    private static IEnumerable<Finding> FindUnreachableMembers(StatusFacts facts)
     {
         foreach (EtcdMember member in facts.Topology.Members)
         {
@@ -83,10 +83,10 @@ internal static class MemberFindings
         }
     }
 
-    private static Finding? DiagnoseMember(ClusterFacts facts, EtcdMember member)
+    private static Finding? DiagnoseMember(StatusFacts facts, EtcdMember member)
     {
         EtcdMemberStatus status = facts.StatusOf(member);
-        HostFacts? host = facts.HostOf(member);
+        ExaminedHost? host = facts.HostOf(member);
         if (status.State == EtcdMemberState.Healthy)
         {
             return FindDeletedData(facts, member, host);
@@ -142,7 +142,7 @@ internal static class MemberFindings
 
     // Without a quorum, no member can be fixed alone. The finding about the quorum then has the steps for all members together.
     private static Finding Report(
-        ClusterFacts facts, EtcdMember member, EtcdFindingId id, string evidence, params IEnumerable<Proposal> steps)
+        StatusFacts facts, EtcdMember member, EtcdFindingId id, string evidence, params IEnumerable<Proposal> steps)
     {
         bool isDown = id is MemberDown or MemberUnreachable or MemberNotJoined;
         if (isDown)
@@ -157,7 +157,7 @@ internal static class MemberFindings
         };
     }
 
-    private static Finding? FindDeletedData(ClusterFacts facts, EtcdMember member, HostFacts? host)
+    private static Finding? FindDeletedData(StatusFacts facts, EtcdMember member, ExaminedHost? host)
     {
         if (!NextStartRule.RunsWithDeletedData(facts.Topology, member, host?.Etcd))
         {
@@ -171,7 +171,7 @@ internal static class MemberFindings
         return Report(facts, member, MemberDataLost, evidence, repair.OrElse(backUp));
     }
 
-    private static Finding ReportForeignHost(ClusterFacts facts, EtcdMember member, HostFacts host)
+    private static Finding ReportForeignHost(StatusFacts facts, EtcdMember member, ExaminedHost host)
     {
         bool isListed = facts.View.Find(member) is not null;
         Proposal step = isListed ? Replace(facts, member, Proposals.NewHost) : facts.Commands.Refresh();
@@ -179,7 +179,7 @@ internal static class MemberFindings
         return Report(facts, member, HostInOtherCluster, evidence, step);
     }
 
-    private static Finding ReportCopiedData(ClusterFacts facts, HostFacts host, EtcdMember original)
+    private static Finding ReportCopiedData(StatusFacts facts, ExaminedHost host, EtcdMember original)
     {
         string evidence = $"its data is a copy of the data of {original}, with the member ID {host.MemberId}. "
             + "Two etcd processes with one ID can lose writes";
@@ -189,7 +189,7 @@ internal static class MemberFindings
         };
     }
 
-    private static Finding? DiagnoseUnavailableData(ClusterFacts facts, EtcdMember member, HostFacts host, string reason)
+    private static Finding? DiagnoseUnavailableData(StatusFacts facts, EtcdMember member, ExaminedHost host, string reason)
     {
         // MountFindings, ManifestFindings and DiskErrorFindings report these faults.
         if (host.Etcd.MissingMount is not null || host.Etcd.KeepsDataInContainer || host.Etcd.ReadFailure is not null)
@@ -207,7 +207,7 @@ internal static class MemberFindings
         return new Finding(MemberDataUnavailable, Warning, member.Name, reason, ErrorProposals.Resolve(facts, error, member));
     }
 
-    private static Finding? DiagnoseSilentMember(ClusterFacts facts, EtcdMember member, HostFacts? host, string reason)
+    private static Finding? DiagnoseSilentMember(StatusFacts facts, EtcdMember member, ExaminedHost? host, string reason)
     {
         // etcd was not queried at all, which the finding about the quorum says.
         if (facts.LacksTrustedKey)
@@ -224,7 +224,7 @@ internal static class MemberFindings
         return Report(facts, member, MemberUnreachable, reason, steps);
     }
 
-    private static Finding DiagnoseDownMember(ClusterFacts facts, EtcdMember member, HostFacts host, string reason)
+    private static Finding DiagnoseDownMember(StatusFacts facts, EtcdMember member, ExaminedHost host, string reason)
     {
         if (host.StoppedUnit is not null)
         {
@@ -240,7 +240,7 @@ internal static class MemberFindings
     }
 
     // The finding about the quorum starts no systemd unit, so this finding offers the start even without a quorum.
-    private static Finding ReportStoppedUnit(ClusterFacts facts, EtcdMember member, string reason)
+    private static Finding ReportStoppedUnit(StatusFacts facts, EtcdMember member, string reason)
     {
         Proposal start = StartUnit(facts, member);
         List<Proposal> steps = [start];
@@ -252,7 +252,7 @@ internal static class MemberFindings
         return new Finding(MemberDown, Warning, member.Name, reason + DescribeRuledOutCauses(facts, member), steps) { IsSymptom = true };
     }
 
-    private static Finding DiagnoseLostData(ClusterFacts facts, EtcdMember member, HostFacts host, string reason)
+    private static Finding DiagnoseLostData(StatusFacts facts, EtcdMember member, ExaminedHost host, string reason)
     {
         if (WhyDataMayBeNewer(facts, host) is { } whyNewer)
         {
@@ -270,13 +270,13 @@ internal static class MemberFindings
         return Report(facts, member, MemberDataLost, reason, Replace(facts, member).When(facts.Data.DisputedSides.Count == 0));
     }
 
-    private static bool IsBeingChanged(ClusterFacts facts, EtcdMember member)
+    private static bool IsBeingChanged(StatusFacts facts, EtcdMember member)
         => facts.Members.SelectMany(host => host.Operations).OfType<MemberChangeRecord>().Any(record => record.Member == member.Name);
 
     // Returns sentences to append to the evidence; empty if it is known why the member is down.
-    private static string DescribeRuledOutCauses(ClusterFacts facts, EtcdMember member)
+    private static string DescribeRuledOutCauses(StatusFacts facts, EtcdMember member)
     {
-        HostFacts? host = facts.HostOf(member);
+        ExaminedHost? host = facts.HostOf(member);
         bool lacksManifest = HostKind.Of(facts.Topology).HasStaticPod && host is { IsInstalled: false };
         if (lacksManifest || DownMembers.AwaitsQuorum(facts, member) || DownMembers.IsExplained(facts, member))
         {
@@ -299,7 +299,7 @@ internal static class MemberFindings
     }
 
     // Returns the member whose data directory was copied to this host; null if the host's data is no such copy.
-    private static EtcdMember? FindOriginalOfCopiedData(ClusterFacts facts, HostFacts host)
+    private static EtcdMember? FindOriginalOfCopiedData(StatusFacts facts, ExaminedHost host)
     {
         bool hasOtherIdThanListed = facts.Membership.EntryAt(host.Member) is { } entry && entry.Id != host.MemberId;
 
@@ -317,7 +317,7 @@ internal static class MemberFindings
     }
 
     // No cmdlet does this, because each refuses to touch the data of a current member.
-    private static Proposal MoveCopyAside(ClusterFacts facts, HostFacts host, EtcdMember original)
+    private static Proposal MoveCopyAside(StatusFacts facts, ExaminedHost host, EtcdMember original)
     {
         var paths = DataPaths.Of(facts.Topology, host.Member);
 
@@ -331,12 +331,12 @@ internal static class MemberFindings
         return stop with { Sequel = "Then run Get-EtcdCluster again." };
     }
 
-    private static Proposal DiscardNewerData(ClusterFacts facts, EtcdMember member)
+    private static Proposal DiscardNewerData(StatusFacts facts, EtcdMember member)
         => Proposals.DiscardingDataOf(Replace(facts, member), member);
 
     // Describes data that has another cluster ID and is not known to be older than the running cluster. A restore always raises the
     // revision, so newer data is not a leftover from before a restore, and may be the only good copy.
-    private static string? WhyDataMayBeNewer(ClusterFacts facts, HostFacts host)
+    private static string? WhyDataMayBeNewer(StatusFacts facts, ExaminedHost host)
     {
         bool isLeftover = facts.HasQuorum && facts.Roles.Of(host) == HostRole.Leftover;
         if (!isLeftover || host.Position?.Revision is not { } revision)
@@ -344,7 +344,7 @@ internal static class MemberFindings
             return null;
         }
 
-        long? clusterRevision = facts.Comparison.Max(row => row.Revision);
+        long? clusterRevision = facts.Data.Compared.Max(row => row.Revision);
         if (clusterRevision is null)
         {
             return $"that data has revision {revision}, and the cluster's is unknown";
@@ -353,7 +353,7 @@ internal static class MemberFindings
         return revision > clusterRevision ? $"that data has revision {revision}, which is newer than the cluster's" : null;
     }
 
-    private static IEnumerable<Proposal> StepsForUnreachableHost(ClusterFacts facts, EtcdMember member)
+    private static IEnumerable<Proposal> StepsForUnreachableHost(StatusFacts facts, EtcdMember member)
     {
         if (facts.AreHostsSkipped)
         {
@@ -367,7 +367,7 @@ internal static class MemberFindings
         yield return Replace(facts, member, Proposals.NewHost).If(Questions.AreGone([member]));
     }
 
-    private static List<Proposal> StepsToJoin(ClusterFacts facts, EtcdMember member, EtcdMemberState state)
+    private static List<Proposal> StepsToJoin(StatusFacts facts, EtcdMember member, EtcdMemberState state)
     {
         if (state != EtcdMemberState.CatchingUp && facts.AwaitsBootstrap(member))
         {
@@ -389,7 +389,7 @@ internal static class MemberFindings
         return steps;
     }
 
-    private static Proposal[] StepsToStart(ClusterFacts facts, HostFacts host)
+    private static Proposal[] StepsToStart(StatusFacts facts, ExaminedHost host)
     {
         EtcdMember member = host.Member;
         Proposal first = FirstStepToStart(facts, host);
@@ -411,7 +411,7 @@ internal static class MemberFindings
         return [first, restart, ReplaceIfStartFails(facts, member, first)];
     }
 
-    private static Proposal FirstStepToStart(ClusterFacts facts, HostFacts host)
+    private static Proposal FirstStepToStart(StatusFacts facts, ExaminedHost host)
     {
         if (host.Etcd.IsRunning)
         {
@@ -436,14 +436,14 @@ internal static class MemberFindings
         return facts.Commands.Start(host.Member);
     }
 
-    private static Proposal StartUnit(ClusterFacts facts, EtcdMember member)
+    private static Proposal StartUnit(StatusFacts facts, EtcdMember member)
     {
         string command = new SystemdInstructions(facts).Systemctl("start", member);
         Message readLog = "If etcd exits, run:" + (Message)CommandText.Log(facts.Topology, member.Name);
         return Proposals.Shell(Effect.RestartsEtcd, "Start etcd.", [member], command).Then(readLog).As(EtcdActionKind.Start);
     }
 
-    private static Proposal Investigate(ClusterFacts facts, EtcdMember member)
+    private static Proposal Investigate(StatusFacts facts, EtcdMember member)
     {
         EtcdEndpointHealth? health = facts.View.Find(member)?.Health;
         string task = health?.MemberId is null
@@ -457,13 +457,13 @@ internal static class MemberFindings
         return Proposals.Manual(Effect.Reads, task, member).As(EtcdActionKind.Inspect);
     }
 
-    private static Proposal ReplaceIfStartFails(ClusterFacts facts, EtcdMember member, Proposal start)
+    private static Proposal ReplaceIfStartFails(StatusFacts facts, EtcdMember member, Proposal start)
         => Replace(facts, member).Behind(start, Questions.MemberStaysUnhealthy.About(member));
 
     /// <summary>Returns the repair of a member, or the step that must come before that repair.</summary>
     /// <param name="newHost">Null to keep the host.</param>
     /// <param name="description">Replaces the usual description of the repair.</param>
-    private static Proposal Replace(ClusterFacts facts, EtcdMember member, Placeholder? newHost = null, string? description = null)
+    private static Proposal Replace(StatusFacts facts, EtcdMember member, Placeholder? newHost = null, string? description = null)
     {
         Proposal repair = facts.Commands.Repair(member, newHost);
         if (!facts.CanLock)
@@ -504,7 +504,7 @@ internal static class MemberFindings
         return repair.OrElse(removeFirst);
     }
 
-    private static bool HasWrongCa(ClusterFacts facts, EtcdMember member)
+    private static bool HasWrongCa(StatusFacts facts, EtcdMember member)
     {
         if (facts.Staged.IsRotatingCa || facts.IsForeign(member))
         {
@@ -515,7 +515,7 @@ internal static class MemberFindings
     }
 
     // Checks whether the repair of a member should wait, because another member that is down may return with its data.
-    private static bool ShouldWaitForOthers(ClusterFacts facts, EtcdMember member)
+    private static bool ShouldWaitForOthers(StatusFacts facts, EtcdMember member)
     {
         // A learner blocks the repair of every other member, so it must not wait for them.
         if (facts.View.Find(member) is { IsLearner: true })
@@ -534,7 +534,7 @@ internal static class MemberFindings
     }
 
     // A cluster with a learner can have a quorum although half of its hosts are lost. EtcdHa then cannot lock a majority of the hosts.
-    private static Proposal? RemoveWithoutLocks(ClusterFacts facts, EtcdMember member)
+    private static Proposal? RemoveWithoutLocks(StatusFacts facts, EtcdMember member)
     {
         bool lacksOnlyLogin = facts.Unreachable.Any(facts.IsHealthy);
 
@@ -552,11 +552,11 @@ internal static class MemberFindings
         return remove.As(EtcdActionKind.Remove) with { Sequel = "Then run Get-EtcdCluster again." };
     }
 
-    private static Proposal RemoveIfUnwanted(ClusterFacts facts, EtcdMember member)
+    private static Proposal RemoveIfUnwanted(StatusFacts facts, EtcdMember member)
         => facts.Commands.Remove(member).If(Questions.MemberIsUnwanted);
 
     // Returns the steps for a member of the topology that etcd's member list lacks.
-    private static Proposal[] StepsForUnlistedMember(ClusterFacts facts, EtcdMember member, EtcdMemberState state)
+    private static Proposal[] StepsForUnlistedMember(StatusFacts facts, EtcdMember member, EtcdMemberState state)
     {
         // The finding about the lost data has the steps for all nodes together.
         if (facts.ListVerdict.Is(MemberListDoubt.StartedAlone))
@@ -598,13 +598,13 @@ internal static class MemberFindings
     }
 
     // --force-new-cluster also removes members that have newer data. Such a member is never contacted, so its log shows no removal.
-    private static bool MayHaveBeenRemovedByForce(ClusterFacts facts, EtcdMember member)
+    private static bool MayHaveBeenRemovedByForce(StatusFacts facts, EtcdMember member)
     {
         bool hasOwnData = facts.Membership.Absent.Any(absent => absent.Member == member && absent.Content == HostContent.OwnData);
         return hasOwnData && !EtcdLog.ReportsRemoval(facts.HostOf(member)!.Log);
     }
 
-    private static IEnumerable<Finding> FindMembersNotInTopology(ClusterFacts facts)
+    private static IEnumerable<Finding> FindMembersNotInTopology(StatusFacts facts)
     {
         foreach (EtcdQuorumMember entry in MemberStatuses.EntriesNotInTopology(facts))
         {
@@ -626,11 +626,11 @@ internal static class MemberFindings
         }
     }
 
-    private static string DescribePeerPort(ClusterFacts facts, EtcdQuorumMember entry) => facts.ListeningUnlisted.Contains(entry.Id)
+    private static string DescribePeerPort(StatusFacts facts, EtcdQuorumMember entry) => facts.ListeningUnlisted.Contains(entry.Id)
         ? "etcd answers on its peer port, but has not joined"
         : "No answer has come from its peer port, so it is unknown whether etcd runs there";
 
-    private static Proposal InspectJoiningHost(ClusterFacts facts, EtcdQuorumMember entry)
+    private static Proposal InspectJoiningHost(StatusFacts facts, EtcdQuorumMember entry)
     {
         string? address = AddressOf(entry);
         Proposal refresh = facts.Commands.Refresh().Noting("The refresh logs in to that host.") with
@@ -644,7 +644,7 @@ internal static class MemberFindings
 
     /// <summary>Adds the commands that reset a Kubernetes node to the removal of a member whose join has failed.</summary>
     /// <param name="node">Null if the member has never reported its name.</param>
-    private static Proposal WithNodeReset(ClusterFacts facts, Proposal remove, string? address, string? node)
+    private static Proposal WithNodeReset(StatusFacts facts, Proposal remove, string? address, string? node)
     {
         if (HostKind.Of(facts.Topology) != HostKind.KubernetesNode || address is null)
         {

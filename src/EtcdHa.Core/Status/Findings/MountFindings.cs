@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Host.PrintedCommands;
@@ -10,17 +9,17 @@ namespace EtcdHa.Core.Status.Findings;
 /// <summary>Diagnoses data disks that are not mounted. etcd may have started empty in their place, and may look healthy.</summary>
 internal static class MountFindings
 {
-    public static IEnumerable<Finding> FindUnmountedDisks(ClusterFacts facts)
+    public static IEnumerable<Finding> FindUnmountedDisks(StatusFacts facts)
     {
         // The empty data can have another cluster ID, so the role of the host shows nothing.
-        HostFacts[] hosts =
+        ExaminedHost[] hosts =
             [.. facts.Hosts.Where(host => host.Etcd.MissingMount is not null && facts.Roles.OwnerOf(host) != Ownership.Foreign)];
         if (hosts.Length == 0)
         {
             return [];
         }
 
-        HostFacts[] withoutData = [.. hosts.Where(host => !ServesCurrentData(facts, host.Member))];
+        ExaminedHost[] withoutData = [.. hosts.Where(host => !ServesCurrentData(facts, host.Member))];
         if (withoutData.Length == 0)
         {
             const string Consequence = "etcd has the current data elsewhere, which a mount would hide";
@@ -30,10 +29,10 @@ internal static class MountFindings
         return [ReportMembersWithoutData(facts, hosts, withoutData)];
     }
 
-    private static Finding ReportMembersWithoutData(ClusterFacts facts, HostFacts[] hosts, HostFacts[] withoutData)
+    private static Finding ReportMembersWithoutData(StatusFacts facts, ExaminedHost[] hosts, ExaminedHost[] withoutData)
     {
         EtcdMember[] members = MembersOf(hosts);
-        HostFacts[] toStop = [.. withoutData.Where(host => host.Etcd.MayRun || host.Unit?.State == "activating")];
+        ExaminedHost[] toStop = [.. withoutData.Where(host => host.Etcd.MayRun || host.Unit?.State == "activating")];
 
         // The data below the mount point may be the only current data.
         bool mayHideCurrentData = toStop.Length == 0 && facts.WithOnlyCopy(MembersOf(withoutData)).Any();
@@ -59,7 +58,7 @@ internal static class MountFindings
         };
     }
 
-    private static Finding Report(HostFacts[] hosts, string consequence, IEnumerable<Proposal> steps)
+    private static Finding Report(ExaminedHost[] hosts, string consequence, IEnumerable<Proposal> steps)
     {
         string mountPoints = string.Join(", ", hosts.Select(host => host.Etcd.MissingMount!.MountPoint).Distinct());
         string evidence = $"the data disk is not mounted at {mountPoints}, although {SourcesOf(hosts)} has it. {consequence}";
@@ -70,21 +69,21 @@ internal static class MountFindings
     }
 
     // Such a member has rejoined and received the data again, or the entry of its disk is obsolete.
-    private static bool ServesCurrentData(ClusterFacts facts, EtcdMember member)
+    private static bool ServesCurrentData(StatusFacts facts, EtcdMember member)
     {
         if (!facts.HasQuorum || !facts.IsHealthy(member))
         {
             return false;
         }
 
-        return !facts.MayHaveLostData && facts.UidKeys.Values.Any(facts.History.HasOwnUid);
+        return !facts.MayHaveLostData && facts.Data.Keys.Values.Any(facts.History.HasOwnUid);
     }
 
     // The order is: stop all, mount all, start all. Each part needs a new status, because only that can see which data the hosts then have.
-    private static Proposal[] StepsToMountAllAtOnce(ClusterFacts facts, HostFacts[] hosts, HostFacts[] toStop)
+    private static Proposal[] StepsToMountAllAtOnce(StatusFacts facts, ExaminedHost[] hosts, ExaminedHost[] toStop)
     {
         Proposal next = toStop.Length > 0 ? Stop(facts, toStop) : Mount(hosts);
-        HostFacts[] serving = [.. hosts.Where(host => facts.IsHealthy(host.Member))];
+        ExaminedHost[] serving = [.. hosts.Where(host => facts.IsHealthy(host.Member))];
         bool wouldEndQuorum = facts.HasQuorum && serving.Length > facts.Quorum.FaultTolerance;
         if (!wouldEndQuorum || facts.MayHaveLostData)
         {
@@ -100,7 +99,7 @@ internal static class MountFindings
     }
 
     // The disks have older data. If a majority went back to them at once, the writes since then would be lost.
-    private static Proposal[] StepsToMountOneAtATime(ClusterFacts facts, HostFacts[] hosts)
+    private static Proposal[] StepsToMountOneAtATime(StatusFacts facts, ExaminedHost[] hosts)
     {
         EtcdMember[] members = MembersOf(hosts);
         Proposal stop = facts.Commands.Stop(members[0]);
@@ -120,7 +119,7 @@ internal static class MountFindings
         return [stop, giveUpDisk.If(Questions.DiskIsObsolete)];
     }
 
-    private static Proposal Mount(HostFacts[] hosts)
+    private static Proposal Mount(ExaminedHost[] hosts)
     {
         IEnumerable<Message> instructions = hosts.GroupBy(host => host.Etcd.MissingMount!.MountCommand, host => host.Member)
             .Select(members => ShellSteps.Step(Effect.HidesData, $"On {Proposals.Names(members)}, run:", members.Key));
@@ -130,7 +129,7 @@ internal static class MountFindings
         };
     }
 
-    private static Proposal Stop(ClusterFacts facts, HostFacts[] hosts)
+    private static Proposal Stop(StatusFacts facts, ExaminedHost[] hosts)
     {
         EtcdMember[] members = MembersOf(hosts);
         string description = $"Stop etcd on {Proposals.Names(members)}.";
@@ -150,8 +149,8 @@ internal static class MountFindings
     }
 
     // Returns the files, such as /etc/fstab, that have the entries of the disks.
-    private static string SourcesOf(HostFacts[] hosts)
+    private static string SourcesOf(ExaminedHost[] hosts)
         => string.Join(", ", hosts.Select(host => host.Etcd.MissingMount!.Source).Distinct());
 
-    private static EtcdMember[] MembersOf(HostFacts[] hosts) => [.. hosts.Select(host => host.Member)];
+    private static EtcdMember[] MembersOf(ExaminedHost[] hosts) => [.. hosts.Select(host => host.Member)];
 }

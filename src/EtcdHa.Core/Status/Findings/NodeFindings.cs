@@ -1,8 +1,8 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -11,9 +11,9 @@ namespace EtcdHa.Core.Status.Findings;
 /// <summary>Diagnoses the Kubernetes CAs on the stacked members' nodes.</summary>
 internal static class NodeFindings
 {
-    public static IEnumerable<Finding> FindExpiringKubernetesCas(ClusterFacts facts)
+    public static IEnumerable<Finding> FindExpiringKubernetesCas(StatusFacts facts)
     {
-        foreach (HostFacts host in facts.OwnHosts)
+        foreach (ExaminedHost host in facts.OwnHosts)
         {
             foreach (string name in KubeadmNode.CaNames)
             {
@@ -26,7 +26,7 @@ internal static class NodeFindings
         }
     }
 
-    private static Finding Report(ClusterFacts facts, EtcdMember member, string name, DateTimeOffset notAfter)
+    private static Finding Report(StatusFacts facts, EtcdMember member, string name, DateTimeOffset notAfter)
     {
         string evidence =
             string.Create(CultureInfo.InvariantCulture, $"the Kubernetes CA {name}.crt is valid until {notAfter.UtcDateTime:yyyy-MM-dd}");

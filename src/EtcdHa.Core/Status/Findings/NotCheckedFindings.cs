@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -11,7 +12,7 @@ internal static class NotCheckedFindings
 {
     private const string HostChecks = "disk space, certificate files, settings and unfinished operations were not checked";
 
-    public static IEnumerable<Finding> FindMissingChecks(ClusterFacts facts)
+    public static IEnumerable<Finding> FindMissingChecks(StatusFacts facts)
     {
         IEnumerable<Finding> skipped =
             DescribeSkippedChecks(facts).Select(evidence => new Finding(CheckSkipped, NotChecked, null, evidence));
@@ -19,7 +20,7 @@ internal static class NotCheckedFindings
     }
 
     /// <summary>Comes before all other findings, because they may only be the result of the timeout.</summary>
-    public static IEnumerable<Finding> FindIncompleteStatus(ClusterFacts facts)
+    public static IEnumerable<Finding> FindIncompleteStatus(StatusFacts facts)
     {
         if (facts.ShouldWaitLonger || facts.IsCutOff)
         {
@@ -29,7 +30,7 @@ internal static class NotCheckedFindings
     }
 
     /// <summary>Comes first too. The other steps stay, because a proxy fails in the same way if its hosts are dead.</summary>
-    public static IEnumerable<Finding> FindFailedProxies(ClusterFacts facts)
+    public static IEnumerable<Finding> FindFailedProxies(StatusFacts facts)
     {
         if (facts.HaveAllProxiesFailed)
         {
@@ -39,7 +40,7 @@ internal static class NotCheckedFindings
         }
     }
 
-    private static string WhyIncomplete(ClusterFacts facts)
+    private static string WhyIncomplete(StatusFacts facts)
     {
         if (facts.SlowHosts.Count > 0)
         {
@@ -54,7 +55,7 @@ internal static class NotCheckedFindings
         return "the members have a leader, but their answers take too long";
     }
 
-    private static Finding ReportUninspectedHost(ClusterFacts facts, EtcdMember member)
+    private static Finding ReportUninspectedHost(StatusFacts facts, EtcdMember member)
     {
         // If the member is not healthy, MemberFindings has the steps for its host.
         string evidence = $"{HostChecks}: {facts.HostErrors.GetValueOrDefault(member.Name, "no answer")}";
@@ -67,7 +68,7 @@ internal static class NotCheckedFindings
         return new Finding(CheckFailed, NotChecked, member.Name, evidence, Proposals.Manual(Effect.ChangesHost, task, member));
     }
 
-    private static string HowToReachHost(ClusterFacts facts, EtcdMember member)
+    private static string HowToReachHost(StatusFacts facts, EtcdMember member)
     {
         if (facts.SlowHosts.Contains(member))
         {
@@ -107,13 +108,13 @@ internal static class NotCheckedFindings
         return string.IsNullOrEmpty(health?.StatusError) ? "the member did not return its status" : health.StatusError;
     }
 
-    private static bool HasComparisonFailed(ClusterFacts facts, EtcdDataComparison row)
+    private static bool HasComparisonFailed(StatusFacts facts, EtcdDataComparison row)
     {
         bool isHealthy = row.Member is not null && facts.IsHealthy(row.Member);
         return row.State == EtcdDataState.Unknown && isHealthy && !AccessFindings.IsAuthError(row.Reason);
     }
 
-    private static IEnumerable<Finding> FindFailedChecks(ClusterFacts facts)
+    private static IEnumerable<Finding> FindFailedChecks(StatusFacts facts)
     {
         foreach (EtcdMember member in facts.Unreachable)
         {
@@ -140,14 +141,14 @@ internal static class NotCheckedFindings
             }
         }
 
-        foreach (EtcdDataComparison row in facts.Comparison.Where(row => HasComparisonFailed(facts, row)))
+        foreach (EtcdDataComparison row in facts.Data.Compared.Where(row => HasComparisonFailed(facts, row)))
         {
             yield return new Finding(
                 CheckFailed, NotChecked, row.Name, $"the data was not compared with the other members: {row.Reason}",
                 Proposals.Inspect("Compare the members' data again.", "Get-EtcdCluster"));
         }
 
-        if (facts.DriftError is { } failure && !facts.IsDriftSkipped)
+        if (facts.Drift is Failed(var failure))
         {
             yield return new Finding(CheckFailed, NotChecked, null, $"the pending changes were not determined: {failure}");
         }
@@ -158,7 +159,7 @@ internal static class NotCheckedFindings
         }
     }
 
-    private static IEnumerable<string> DescribeSkippedChecks(ClusterFacts facts)
+    private static IEnumerable<string> DescribeSkippedChecks(StatusFacts facts)
     {
         if (facts.AreHostsSkipped)
         {
@@ -170,13 +171,13 @@ internal static class NotCheckedFindings
             yield return "the connections between the followers were not checked, because SSH tunnels to the peer port failed";
         }
 
-        if (facts.Comparison.Count == 0)
+        if (facts.Data.Compared.Count == 0)
         {
             yield return "the members' data was not compared, because "
                 + (facts.HasQuorum ? "different etcd versions compute different hashes" : "no quorum was found");
         }
 
-        if (facts.DriftError is { } error && facts.IsDriftSkipped)
+        if (facts.Drift is NotRequested({ } error))
         {
             yield return $"the pending changes were not determined: {error}";
         }

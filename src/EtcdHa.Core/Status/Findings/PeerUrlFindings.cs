@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Status.Findings;
 /// <summary>Compares the peer URLs in etcd's member list with those of the hosts.</summary>
 internal static class PeerUrlFindings
 {
-    public static IEnumerable<Finding> FindDifferingPeerUrls(ClusterFacts facts)
+    public static IEnumerable<Finding> FindDifferingPeerUrls(StatusFacts facts)
     {
         foreach (EtcdMember member in facts.Topology.Members.Where(member => !facts.IsForeign(member)))
         {
@@ -45,7 +45,7 @@ internal static class PeerUrlFindings
     }
 
     // Returns the peer URLs in the host's settings if they are not those of the member list; otherwise null.
-    private static string? OtherAdvertisedUrls(ClusterFacts facts, EtcdMember member, EtcdClusterMember entry)
+    private static string? OtherAdvertisedUrls(StatusFacts facts, EtcdMember member, EtcdClusterMember entry)
     {
         if (!facts.IsHealthy(member) || facts.HostOf(member)?.Etcd.Settings is not { } settings)
         {
@@ -57,7 +57,7 @@ internal static class PeerUrlFindings
         return differs ? string.Join(", ", advertised) : null;
     }
 
-    private static Finding ReportWrongUrl(ClusterFacts facts, EtcdMember member, EtcdClusterMember entry)
+    private static Finding ReportWrongUrl(StatusFacts facts, EtcdMember member, EtcdClusterMember entry)
     {
         string url = member.PeerUrl(facts.Topology);
         PeerUrlCheck? check = facts.PeerUrls.FirstOrDefault(one => one.Member == member);
@@ -85,7 +85,7 @@ internal static class PeerUrlFindings
         return new(PeerUrlDiffers, Warning, member.Name, evidence, StepsForUnverifiedUrl(facts, member, entry));
     }
 
-    private static Proposal UpdateUrl(ClusterFacts facts, EtcdMember member, EtcdClusterMember entry)
+    private static Proposal UpdateUrl(StatusFacts facts, EtcdMember member, EtcdClusterMember entry)
     {
         string url = member.PeerUrl(facts.Topology);
         EtcdMember endpoint = facts.IsHealthy(member) ? member : facts.View.Endpoint ?? member;
@@ -106,7 +106,7 @@ internal static class PeerUrlFindings
     }
 
     // The member list gets the topology's URL only after that URL is known to lead to the member.
-    private static Proposal[] StepsForUnverifiedUrl(ClusterFacts facts, EtcdMember member, EtcdClusterMember entry)
+    private static Proposal[] StepsForUnverifiedUrl(StatusFacts facts, EtcdMember member, EtcdClusterMember entry)
     {
         if (facts.AreHostsSkipped)
         {

@@ -31,7 +31,7 @@ internal static class QuorumFindings
     }
 
     /// <summary>Checks whether etcd's answers describe the topology's members.</summary>
-    public static bool CanJudgeMembers(ClusterFacts facts)
+    public static bool CanJudgeMembers(StatusFacts facts)
     {
         if (!MayBeInstalled(facts))
         {
@@ -55,9 +55,9 @@ internal static class QuorumFindings
     }
 
     /// <summary>Checks whether the members must stay down until an unfinished restore is resumed or abandoned.</summary>
-    public static bool IsStoppedByRestore(ClusterFacts facts) => UnfinishedRestore.Find(facts) is { KeepsClusterDown: true };
+    public static bool IsStoppedByRestore(StatusFacts facts) => UnfinishedRestore.Find(facts) is { KeepsClusterDown: true };
 
-    public static IEnumerable<Finding> FindMissingCluster(ClusterFacts facts)
+    public static IEnumerable<Finding> FindMissingCluster(StatusFacts facts)
     {
         if (MayBeInstalled(facts))
         {
@@ -69,7 +69,7 @@ internal static class QuorumFindings
         yield return finding with { IsSymptom = true, BlocksLaterSteps = new("the cluster must be installed first") };
     }
 
-    public static IEnumerable<Finding> FindGuessedMemberList(ClusterFacts facts)
+    public static IEnumerable<Finding> FindGuessedMemberList(StatusFacts facts)
     {
         if (facts.Topology.MemberListGuessed && facts.ListVerdict.Reason is null)
         {
@@ -107,7 +107,7 @@ internal static class QuorumFindings
         yield return new Finding(MemberListGuessed, servesData ? Warning : Critical, null, evidence, steps);
     }
 
-    public static IEnumerable<Finding> FindFragileQuorum(ClusterFacts facts)
+    public static IEnumerable<Finding> FindFragileQuorum(StatusFacts facts)
     {
         bool hasOneMember = facts.Topology.Members.Count == 1 && facts.Quorum.Voters == 1;
         if (facts.HasQuorum && hasOneMember)
@@ -131,7 +131,7 @@ internal static class QuorumFindings
         }
     }
 
-    public static IEnumerable<Finding> FindWriteTimeouts(ClusterFacts facts)
+    public static IEnumerable<Finding> FindWriteTimeouts(StatusFacts facts)
     {
         // Only etcd's own timeout counts, because ours may mean a slow network.
         EtcdEndpointHealth[] reading = [.. facts.Health.Where(row => row.HasQuorum == true)];
@@ -152,7 +152,7 @@ internal static class QuorumFindings
         yield return new Finding(WritesTimeOut, Critical, null, "reads work, but writes time out on every member", steps);
     }
 
-    public static IEnumerable<Finding> FindDisconnectedPeers(ClusterFacts facts)
+    public static IEnumerable<Finding> FindDisconnectedPeers(StatusFacts facts)
     {
         foreach (PeerLink link in facts.Links.Where(link => link.IsConnected == false))
         {
@@ -164,7 +164,7 @@ internal static class QuorumFindings
         }
     }
 
-    public static IEnumerable<Finding> FindQuorumLoss(ClusterFacts facts)
+    public static IEnumerable<Finding> FindQuorumLoss(StatusFacts facts)
     {
         if (facts.HasQuorum || !CanJudgeMembers(facts) || CertificateFindings.IsClientRefused(facts))
         {
@@ -194,7 +194,7 @@ internal static class QuorumFindings
         return [new Finding(id, Critical, null, evidence, steps) { IsSymptom = true }];
     }
 
-    private static (EtcdFindingId Id, string Evidence) DescribeMissingQuorum(ClusterFacts facts)
+    private static (EtcdFindingId Id, string Evidence) DescribeMissingQuorum(StatusFacts facts)
     {
         if (facts.ListVerdict.Is(MemberListDoubt.MayBeIncomplete))
         {
@@ -216,10 +216,10 @@ internal static class QuorumFindings
         return (QuorumLost, $"{answering}: no leader, and no other member is reachable");
     }
 
-    private static bool MayAnyMemberRun(ClusterFacts facts)
+    private static bool MayAnyMemberRun(StatusFacts facts)
         => facts.AreHostsSkipped || facts.Unreachable.Any() || facts.OwnHosts.Any(host => host.Etcd.IsRunning);
 
-    private static Finding ReportUntrustedKeys(ClusterFacts facts)
+    private static Finding ReportUntrustedKeys(StatusFacts facts)
     {
         bool isStagedCaCurrent = facts.OwnHosts.Any(host => facts.Roles.TrustsStagedCa(host) == true);
         Proposal refresh = facts.Commands.Refresh().When(!isStagedCaCurrent);
@@ -233,7 +233,7 @@ internal static class QuorumFindings
             refresh, reconnect);
     }
 
-    private static Finding ReportNeverStarted(ClusterFacts facts, EtcdMember[] failed)
+    private static Finding ReportNeverStarted(StatusFacts facts, EtcdMember[] failed)
     {
         IEnumerable<string> causes = SameCause.Merge(failed, member => member.Name, member => facts.StatusOf(member).Reason + ".");
         return new Finding(
@@ -241,7 +241,7 @@ internal static class QuorumFindings
             [.. facts.Commands.FinishInstallation(failed), facts.Commands.ImportFromOtherNode().When(facts.Membership.IsGuessed)]);
     }
 
-    private static Finding ReportNotInstalled(ClusterFacts facts)
+    private static Finding ReportNotInstalled(StatusFacts facts)
     {
         bool seesAllHosts = facts.Hosts.Count == facts.Topology.Members.Count;
         string evidence = seesAllHosts ? DescribeInstallation(facts) : "no member responds, and the topology has no cluster ID";
@@ -263,7 +263,7 @@ internal static class QuorumFindings
         return new Finding(NotInstalled, Critical, null, evidence, [install, .. restores]);
     }
 
-    private static string DescribeInstallation(ClusterFacts facts)
+    private static string DescribeInstallation(StatusFacts facts)
     {
         EtcdMember[] running = [.. facts.Topology.Members.Where(facts.Runs)];
         return running.Length == 0
@@ -271,7 +271,7 @@ internal static class QuorumFindings
             : $"the installation is unfinished: etcd runs on {Proposals.Names(running)}, but has never had a quorum";
     }
 
-    private static bool MayBeInstalled(ClusterFacts facts)
+    private static bool MayBeInstalled(StatusFacts facts)
     {
         if (facts.IsBootstrapped || facts.RespondingClusterId is not null || facts.StagingError is not null)
         {
@@ -293,13 +293,13 @@ internal static class QuorumFindings
         return hasOtherData || runsOtherEtcd || reportsUnknownId;
     }
 
-    private static bool CanConfirmMemberList(ClusterFacts facts)
+    private static bool CanConfirmMemberList(StatusFacts facts)
     {
         bool isOneCluster = facts.HasQuorum && !facts.Membership.IsSplit;
         return isOneCluster && facts.Topology.MemberListGuessed && !facts.ListVerdict.Is(MemberListDoubt.StartedAlone);
     }
 
-    private static Proposal ConfirmOrImportAgain(ClusterFacts facts)
+    private static Proposal ConfirmOrImportAgain(StatusFacts facts)
     {
         if (facts.Commands.Refresh().Helps)
         {
@@ -310,7 +310,7 @@ internal static class QuorumFindings
             Effect.Reads, "Import the cluster again into a new folder. It now has a quorum, and can report its members.");
     }
 
-    private static bool MayBeHealthy(ClusterFacts facts, EtcdMember member)
+    private static bool MayBeHealthy(StatusFacts facts, EtcdMember member)
     {
         EtcdQuorumMember? entry = facts.View.Find(member);
         if (entry is null || entry.ServingState != EtcdServingState.Unknown)
@@ -332,7 +332,7 @@ internal static class QuorumFindings
     private static EtcdQuorumMember[] AnsweringVoters(EtcdQuorum quorum)
         => [.. quorum.Members.Where(member => !member.IsLearner && member.Health?.MemberId is not null)];
 
-    private static List<Proposal> StepsToRegainQuorum(ClusterFacts facts)
+    private static List<Proposal> StepsToRegainQuorum(StatusFacts facts)
     {
         if (facts.AreHostsSkipped)
         {
@@ -342,7 +342,7 @@ internal static class QuorumFindings
 
         // A voter can help to regain the quorum if it has usable data. A learner does not count toward the quorum.
         EtcdMember[] voters = [.. facts.Voters];
-        HostFacts[] intact = [.. facts.Members.Where(host => voters.Contains(host.Member) && HasIntactData(facts, host))];
+        ExaminedHost[] intact = [.. facts.Members.Where(host => voters.Contains(host.Member) && HasIntactData(facts, host))];
         bool hasIntactMajority = QuorumRule.IsMajority(intact.Length, voters.Length);
         if (hasIntactMajority && !facts.AwaitsUnlistedVoters)
         {
@@ -362,7 +362,7 @@ internal static class QuorumFindings
         return steps;
     }
 
-    private static List<Proposal> StepsWithIntactMajority(ClusterFacts facts, HostFacts[] intact)
+    private static List<Proposal> StepsWithIntactMajority(StatusFacts facts, ExaminedHost[] intact)
     {
         Proposal[] reconnect = ReconnectUnreachableHosts(facts);
         Proposal[] starts = StartMembers(facts, intact);
@@ -390,15 +390,15 @@ internal static class QuorumFindings
         return [.. starts, .. reconnect, .. restores];
     }
 
-    private static bool HasIntactData(ClusterFacts facts, HostFacts host)
+    private static bool HasIntactData(StatusFacts facts, ExaminedHost host)
         => facts.StatusOf(host.Member).State is not (EtcdMemberState.DataLost or EtcdMemberState.DataUnavailable);
 
-    private static IEnumerable<EtcdMember> MembersWithUninspectedData(ClusterFacts facts, HostFacts[] intact)
+    private static IEnumerable<EtcdMember> MembersWithUninspectedData(StatusFacts facts, ExaminedHost[] intact)
         => facts.OwnHosts.Except(intact)
             .Where(host => MemberState.IsDataUninspected(facts.View, host.Member, host.Etcd))
             .Select(host => host.Member);
 
-    private static Proposal[] ReconnectUnreachableHosts(ClusterFacts facts)
+    private static Proposal[] ReconnectUnreachableHosts(StatusFacts facts)
     {
         EtcdMember[] unreachable = [.. facts.Unreachable];
         if (unreachable.Length == 0)
@@ -410,7 +410,7 @@ internal static class QuorumFindings
     }
 
     // A restore is normally the last resort. But if other data may be newer than the members' own, the operator chooses the data.
-    private static Proposal AsAlternativeToStart(ClusterFacts facts, Proposal step)
+    private static Proposal AsAlternativeToStart(StatusFacts facts, Proposal step)
     {
         bool mayOwnDataBeWrong = facts.DirectoryAhead is not null || facts.MayBeStoppedEmptied;
         bool restoresOwnData = step.Request is RestoreRequest { Survivor: not null };
@@ -428,7 +428,7 @@ internal static class QuorumFindings
     }
 
     // Data that was not inspected is lost only if the operator says so.
-    private static Proposal[] InspectOrRestore(ClusterFacts facts, EtcdMember[] uninspected)
+    private static Proposal[] InspectOrRestore(StatusFacts facts, EtcdMember[] uninspected)
     {
         string names = Proposals.Names(uninspected);
         Proposal inspect = HostKind.Of(facts.Topology).HasStaticPod
@@ -439,14 +439,14 @@ internal static class QuorumFindings
     }
 
     // A restore reads only the database. Without a quorum, a start changes nothing but to apply the rest of the log to it.
-    private static IEnumerable<Proposal> StartToApplyLastWrites(ClusterFacts facts, HostFacts[] survivors)
+    private static IEnumerable<Proposal> StartToApplyLastWrites(StatusFacts facts, ExaminedHost[] survivors)
     {
         if (facts.Hosts.Any(host => host.Restore is not null))
         {
             yield break;
         }
 
-        foreach (HostFacts host in survivors)
+        foreach (ExaminedHost host in survivors)
         {
             bool hasReadableData = !host.IsDamaged && host.Position is not null;
             bool waitsForKubelet = !host.Etcd.IsKubeletRunning && host.Etcd.Manifest is not null;
@@ -461,7 +461,7 @@ internal static class QuorumFindings
     }
 
     // A member that was down keeps an old member list. The cluster may still have a quorum on nodes that have joined since.
-    private static IEnumerable<Proposal> RestoreIfMemberListIsCurrent(ClusterFacts facts)
+    private static IEnumerable<Proposal> RestoreIfMemberListIsCurrent(StatusFacts facts)
     {
         IEnumerable<Proposal> restores = RestoreAdvice.Propose(facts);
         EtcdMember[] left = [.. facts.Hosts.Where(host => host.HasLeftControlPlane).Select(host => host.Member)];
@@ -478,15 +478,15 @@ internal static class QuorumFindings
 
     // Returns the steps in the order in which they must run: Install-EtcdCluster waits for the quorum, so it follows the plain starts.
     // A step without members does not help, and the planner drops it.
-    private static Proposal[] StartMembers(ClusterFacts facts, HostFacts[] intact)
+    private static Proposal[] StartMembers(StatusFacts facts, ExaminedHost[] intact)
     {
-        HostFacts[] waiting = HostsThatMustWait(facts, intact);
-        HostFacts[] down = [.. intact.Where(host => !host.Etcd.IsRunning).Except(waiting)];
-        HostFacts[] needManifest = [.. down.Where(host => !host.IsInstalled || MemberFindings.CanResetManifest(facts, host))];
-        HostFacts[] haveManifest = [.. down.Except(needManifest)];
-        HostFacts[] needKubelet = [.. haveManifest.Where(host => !host.Etcd.IsKubeletRunning)];
-        HostFacts[] crashLooping = [.. haveManifest.Where(host => DownMembers.IsCrashLooping(facts, host))];
-        HostFacts[] needStart = [.. haveManifest.Except(needKubelet).Except(crashLooping)];
+        ExaminedHost[] waiting = HostsThatMustWait(facts, intact);
+        ExaminedHost[] down = [.. intact.Where(host => !host.Etcd.IsRunning).Except(waiting)];
+        ExaminedHost[] needManifest = [.. down.Where(host => !host.IsInstalled || MemberFindings.CanResetManifest(facts, host))];
+        ExaminedHost[] haveManifest = [.. down.Except(needManifest)];
+        ExaminedHost[] needKubelet = [.. haveManifest.Where(host => !host.Etcd.IsKubeletRunning)];
+        ExaminedHost[] crashLooping = [.. haveManifest.Where(host => DownMembers.IsCrashLooping(facts, host))];
+        ExaminedHost[] needStart = [.. haveManifest.Except(needKubelet).Except(crashLooping)];
         return
         [
             Proposals.StartKubelet(MembersOf(needKubelet)).As(EtcdActionKind.Start),
@@ -499,18 +499,18 @@ internal static class QuorumFindings
 
     // A majority whose disks went back in time could elect a leader without the newest data. So only a minority of the outdated members
     // may start, which then needs the vote of a member with that data. Only a member that was stopped on purpose can be kept waiting.
-    private static HostFacts[] HostsThatMustWait(ClusterFacts facts, HostFacts[] intact)
+    private static ExaminedHost[] HostsThatMustWait(StatusFacts facts, ExaminedHost[] intact)
     {
         long? newest = intact.Max(host => host.Position?.Revision);
-        HostFacts[] outdated = [.. intact.Where(host => host.Position?.Revision < newest)];
-        HostFacts[] stopped = [.. outdated.Where(host => host.Etcd.Stopped is not null)];
+        ExaminedHost[] outdated = [.. intact.Where(host => host.Position?.Revision < newest)];
+        ExaminedHost[] stopped = [.. outdated.Where(host => host.Etcd.Stopped is not null)];
         int largestMinority = facts.Majority - 1;
         int surplus = outdated.Length - largestMinority;
         return [.. stopped.TakeLast(surplus)];
     }
 
     // Returns what to check if enough members have their data, but no command can start any more of them.
-    private static Proposal Investigate(ClusterFacts facts, HostFacts[] intact)
+    private static Proposal Investigate(StatusFacts facts, ExaminedHost[] intact)
     {
         EtcdMember[] members = MembersOf(intact);
         string task;
@@ -533,9 +533,9 @@ internal static class QuorumFindings
     }
 
     // Restart-EtcdMember is refused here, because the quorum guard cannot know whether a member that does not respond is serving clients.
-    private static IEnumerable<Proposal> KillHangingMembers(ClusterFacts facts, HostFacts[] intact)
+    private static IEnumerable<Proposal> KillHangingMembers(StatusFacts facts, ExaminedHost[] intact)
     {
-        foreach (HostFacts host in intact)
+        foreach (ExaminedHost host in intact)
         {
             bool mayHang = host.IsAwaitingFirstQuorum && host.Etcd.Own.Count == 1;
             if (mayHang && WouldRestartSafely(facts, host))
@@ -547,12 +547,12 @@ internal static class QuorumFindings
         }
     }
 
-    private static bool WouldRestartSafely(ClusterFacts facts, HostFacts host)
+    private static bool WouldRestartSafely(StatusFacts facts, ExaminedHost host)
     {
         HostEtcd etcd = host.Etcd;
         bool wouldRestart = etcd.Manifest is not null && etcd.IsKubeletRunning;
         return wouldRestart && !etcd.LacksDataFiles && NextStartRule.Refusal(host.HostName, facts.Topology, host.Member, etcd) is null;
     }
 
-    private static EtcdMember[] MembersOf(IEnumerable<HostFacts> hosts) => [.. hosts.Select(host => host.Member)];
+    private static EtcdMember[] MembersOf(IEnumerable<ExaminedHost> hosts) => [.. hosts.Select(host => host.Member)];
 }

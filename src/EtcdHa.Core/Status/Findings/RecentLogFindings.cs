@@ -24,7 +24,7 @@ internal static class RecentLogFindings
     /// <summary>gRPC waits at most this long before it connects again.</summary>
     public static readonly TimeSpan LongestRetry = TimeSpan.FromMinutes(2);
 
-    public static IEnumerable<Finding> FindIntermittentFaults(ClusterFacts facts)
+    public static IEnumerable<Finding> FindIntermittentFaults(StatusFacts facts)
     {
         List<Finding> findings = [];
         foreach ((EtcdMember member, RecentLog log) in LogsOfHealthyMembers(facts))
@@ -43,7 +43,7 @@ internal static class RecentLogFindings
 
     private static string DescribeCount(int count) => count >= RecentLog.MaxOfKind ? $"at least {count} times" : $"{count} times";
 
-    private static IEnumerable<Finding> FindRestarts(ClusterFacts facts, EtcdMember member, RecentLog log)
+    private static IEnumerable<Finding> FindRestarts(StatusFacts facts, EtcdMember member, RecentLog log)
     {
         IReadOnlyList<LogEvent> restarts = log.Restarts;
         if (restarts.Count == 0)
@@ -78,7 +78,7 @@ internal static class RecentLogFindings
         }
     }
 
-    private static IEnumerable<Finding> FindFrequentElections(ClusterFacts facts)
+    private static IEnumerable<Finding> FindFrequentElections(StatusFacts facts)
     {
         // Every member logs each election, so an election counts once, with the time of its first report.
         IEnumerable<TimeSpan> electionAges = LogsOfHealthyMembers(facts)
@@ -98,7 +98,7 @@ internal static class RecentLogFindings
         }
     }
 
-    private static bool IsElectionExpected(ClusterFacts facts, TimeSpan age)
+    private static bool IsElectionExpected(StatusFacts facts, TimeSpan age)
     {
         if (age >= UndisturbedPeriod(facts))
         {
@@ -109,7 +109,7 @@ internal static class RecentLogFindings
         return reasons.Any(reason => (reason.Age - age).Duration() <= RecentLog.Settling);
     }
 
-    private static IEnumerable<Finding> FindRejectedCertificates(ClusterFacts facts)
+    private static IEnumerable<Finding> FindRejectedCertificates(StatusFacts facts)
     {
         foreach (IGrouping<string, LogEvent> errors in CertificateErrorsByAddress(facts).Where(errors => errors.Count() >= Repeated))
         {
@@ -137,7 +137,7 @@ internal static class RecentLogFindings
     }
 
     // Groups the errors by the address of the client. The newest error of each group comes first.
-    private static IEnumerable<IGrouping<string, LogEvent>> CertificateErrorsByAddress(ClusterFacts facts)
+    private static IEnumerable<IGrouping<string, LogEvent>> CertificateErrorsByAddress(StatusFacts facts)
     {
         // A rolling restart after a renewal by hand leaves errors until its last member has started.
         TimeSpan maxAge = AllEvents(facts, LogEventKind.Start).Select(start => start.Age).Append(UndisturbedPeriod(facts)).Min();
@@ -149,7 +149,7 @@ internal static class RecentLogFindings
                group error by address;
     }
 
-    private static bool HasStoppedFailing(ClusterFacts facts, LogEvent lastError, ControlPlaneCheck? apiServer)
+    private static bool HasStoppedFailing(StatusFacts facts, LogEvent lastError, ControlPlaneCheck? apiServer)
     {
         DateTimeOffset loggedAt = facts.Now - lastError.Age;
         bool wasChangedSince = loggedAt < apiServer?.IntervenedAt + RecentLog.Settling;
@@ -159,11 +159,11 @@ internal static class RecentLogFindings
         }
 
         // An API server that keeps exiting tries less often.
-        bool mayKeepExiting = apiServer?.Failure is not null && !apiServer.IsAmong(facts.Kubernetes?.Leases);
+        bool mayKeepExiting = apiServer?.Failure is not null && !apiServer.IsAmong(facts.Kubernetes.OrNull?.Leases);
         return lastError.Age >= LongestRetry && !mayKeepExiting;
     }
 
-    private static IEnumerable<Finding> FindHighLatencies(ClusterFacts facts)
+    private static IEnumerable<Finding> FindHighLatencies(StatusFacts facts)
     {
         IEnumerable<EtcdMeasurement> slow = facts.Measurements
             .Where(row => row.Metric is EtcdMetric.WalFsync or EtcdMetric.BackendCommit or EtcdMetric.PeerRoundTrip)
@@ -182,7 +182,7 @@ internal static class RecentLogFindings
         return string.Create(CultureInfo.InvariantCulture, $"{metric} {row.Value:0.###} s (limit {row.Limit} s)");
     }
 
-    private static IEnumerable<Finding> FindFrequentWarnings(ClusterFacts facts)
+    private static IEnumerable<Finding> FindFrequentWarnings(StatusFacts facts)
     {
         foreach ((EtcdMember member, RecentLog log) in LogsOfHealthyMembers(facts))
         {
@@ -196,15 +196,13 @@ internal static class RecentLogFindings
         }
     }
 
-    private static IEnumerable<Finding> FindMissingLogs(ClusterFacts facts)
+    private static IEnumerable<Finding> FindMissingLogs(StatusFacts facts)
     {
-        foreach (HostFacts host in facts.Members)
+        foreach (ExaminedHost host in facts.Members)
         {
-            bool wasRequested = facts.Parts.HasFlag(FactParts.RecentLog) && host.Answer is not null;
-            if (wasRequested && host.RecentLog is null && facts.IsHealthy(host.Member))
+            if (host.RecentLog is Failed failed && facts.IsHealthy(host.Member))
             {
-                yield return new Finding(
-                    CheckSkipped, NotChecked, host.Member.Name, "etcd's recent log was not found, or the host lacks awk");
+                yield return new Finding(CheckSkipped, NotChecked, host.Member.Name, failed.Reason);
             }
         }
     }

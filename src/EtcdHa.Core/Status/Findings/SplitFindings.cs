@@ -16,7 +16,7 @@ namespace EtcdHa.Core.Status.Findings;
 internal static class SplitFindings
 {
     /// <summary>Reports several clusters that accept writes, whether on the topology's hosts or on those that were declared lost.</summary>
-    public static IEnumerable<Finding> FindSeparateClusters(ClusterFacts facts)
+    public static IEnumerable<Finding> FindSeparateClusters(StatusFacts facts)
     {
         bool isSplit = facts.Membership.IsSplit && !UnfinishedRule.IsRestoring(facts);
         if (!isSplit && facts.ReturnedHosts.Count == 0)
@@ -29,7 +29,8 @@ internal static class SplitFindings
         if (isSplit)
         {
             // A side that a restore has made from the other one is probably the cluster now, so it comes first.
-            sides.AddRange(facts.Membership.Sides.OrderByDescending(side => WasCreatedByRestore(facts, side)).Select(side => SideOf(facts, side)));
+            sides.AddRange(facts.Membership.Sides.OrderByDescending(side => WasCreatedByRestore(facts, side))
+                .Select(side => SideOf(facts, side)));
         }
         else
         {
@@ -53,7 +54,7 @@ internal static class SplitFindings
     }
 
     /// <summary>Reports the members with data that the cluster neither lists nor has removed.</summary>
-    public static IEnumerable<Finding> FindUnlistedMembersWithData(ClusterFacts facts)
+    public static IEnumerable<Finding> FindUnlistedMembersWithData(StatusFacts facts)
     {
         EtcdMember[] unlisted = facts.ListVerdict.InDoubtWith(HostContent.OwnData);
         if (unlisted.Length == 0 || facts.Membership.IsSplit)
@@ -72,8 +73,8 @@ internal static class SplitFindings
         };
     }
 
-    /// <summary>Reports <see cref="ClusterFacts.DisputedSides"/>.</summary>
-    public static Finding ReportDisputedSides(ClusterFacts facts)
+    /// <summary>Reports <see cref="DataVerdicts.DisputedSides"/>.</summary>
+    public static Finding ReportDisputedSides(StatusFacts facts)
     {
         Side[] sides = [.. facts.Data.DisputedSides.OrderByDescending(WeightOf).Select(side => SideOf(facts, side))];
         return new Finding(
@@ -96,7 +97,7 @@ internal static class SplitFindings
     private static string Describe(IEnumerable<Side> sides) => string.Join(". ", sides.Select(side => $"On {side.Names}: {side.Data}"));
 
     // A cmdlet can join two sides only if the topology has the hosts of both. Otherwise, the other side is stopped by hand.
-    private static IEnumerable<Proposal> StepsToKeep(ClusterFacts facts, Side kept, IReadOnlyList<Side> sides)
+    private static IEnumerable<Proposal> StepsToKeep(StatusFacts facts, Side kept, IReadOnlyList<Side> sides)
     {
         Side[] givenUp = [.. sides.Except([kept])];
         foreach (Side other in givenUp)
@@ -114,7 +115,7 @@ internal static class SplitFindings
         }
     }
 
-    private static Proposal StopByHand(ClusterFacts facts, Side side, Side kept)
+    private static Proposal StopByHand(StatusFacts facts, Side side, Side kept)
     {
         string? unit = facts.Topology.ManagedBy == EtcdManager.Systemd ? new SystemdInstructions(facts).UnitOf(member: null) : null;
         List<CommandLine> commands = [.. facts.Commands.StopCommands(unit)];
@@ -143,10 +144,11 @@ internal static class SplitFindings
     }
 
     // Repairing the other member leaves the kept side running. That needs its quorum, so the alternative is a restore from its data.
-    private static Proposal Rejoin(ClusterFacts facts, EtcdMember[] others, IReadOnlyList<EtcdMember> kept)
+    private static Proposal Rejoin(StatusFacts facts, EtcdMember[] others, IReadOnlyList<EtcdMember> kept)
     {
         // Members of one cluster with different Raft logs may never agree on a change of the member list.
-        bool isRaftStuck = facts.Data.DisputedSides.Count > 0 && (facts.View.Leader is null || facts.Health.Any(row => row.HasCommitTimedOut));
+        bool isRaftStuck =
+            facts.Data.DisputedSides.Count > 0 && (facts.View.Leader is null || facts.Health.Any(row => row.HasCommitTimedOut));
         bool canRepair = others.Length == 1 && kept.Any(facts.IsHealthy) && !isRaftStuck;
         Proposal rejoin = Proposals.DiscardingDataOf(facts.Commands.Repair(others[0]), others[0]).When(canRepair);
         foreach (EtcdMember survivor in kept.Where(facts.CanChange).OrderByDescending(facts.LatestRevisionOn))
@@ -158,15 +160,15 @@ internal static class SplitFindings
     }
 
     // Checks whether a restore by EtcdHa has created a side from a cluster whose ID the topology or a host still has.
-    private static bool WasCreatedByRestore(ClusterFacts facts, IReadOnlyList<EtcdMember> side)
+    private static bool WasCreatedByRestore(StatusFacts facts, IReadOnlyList<EtcdMember> side)
     {
         string[] knownIds = [.. facts.OwnHosts.Select(host => host.ClusterId).Append(facts.ClusterId).OfType<string>()];
-        IEnumerable<ClusterRecord> records = side.Select(facts.HostOf).OfType<HostFacts>()
+        IEnumerable<ClusterRecord> records = side.Select(facts.HostOf).OfType<ExaminedHost>()
             .SelectMany(host => host.Records.Where(record => record.ClusterId == host.ClusterId));
         return records.Any(record => knownIds.Any(record.Timeline.IsRestoredSince));
     }
 
-    private static Side SideOf(ClusterFacts facts, IReadOnlyList<EtcdMember> members)
+    private static Side SideOf(StatusFacts facts, IReadOnlyList<EtcdMember> members)
     {
         string data = DescribeData(facts, members);
         if (WasCreatedByRestore(facts, members))
@@ -177,7 +179,7 @@ internal static class SplitFindings
         return new Side(Proposals.Names(members), data, members);
     }
 
-    private static string DescribeData(ClusterFacts facts, IReadOnlyList<EtcdMember> members)
+    private static string DescribeData(StatusFacts facts, IReadOnlyList<EtcdMember> members)
     {
         ServedData? served = members.Select(member => SizeOf(facts, member)).MaxBy(data => data?.Revision);
         if (served is not null)
@@ -189,9 +191,9 @@ internal static class SplitFindings
         return stored is null ? "an unknown revision" : $"revision {stored}";
     }
 
-    private static ServedData? SizeOf(ClusterFacts facts, EtcdMember member)
+    private static ServedData? SizeOf(StatusFacts facts, EtcdMember member)
     {
-        if (facts.Served.TryGetValue(member.Name, out ServedData? served))
+        if (facts.Data.Sizes.TryGetValue(member.Name, out ServedData? served))
         {
             return served;
         }

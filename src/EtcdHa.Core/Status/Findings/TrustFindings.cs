@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -12,7 +12,7 @@ internal static class TrustFindings
 {
     private static readonly Proposal RemoveCa = Proposals.Manual(Effect.Reads, "To remove a CA, see Get-Help about_EtcdHa_TrustedCas.");
 
-    public static IEnumerable<Finding> FindFurtherTrustedCas(ClusterFacts facts)
+    public static IEnumerable<Finding> FindFurtherTrustedCas(StatusFacts facts)
     {
         // During a CA rotation, the members trust two CAs on purpose.
         if (facts.Staged.IsRotatingCa || UnfinishedRule.RecordedRotation(facts) is not null)
@@ -23,9 +23,9 @@ internal static class TrustFindings
         return [.. FindFurtherCasOfMembers(facts), .. FindFurtherCasOfApiServers(facts), .. FindTrustedKubernetesCa(facts)];
     }
 
-    private static IEnumerable<Finding> FindFurtherCasOfMembers(ClusterFacts facts)
+    private static IEnumerable<Finding> FindFurtherCasOfMembers(StatusFacts facts)
     {
-        foreach (HostFacts host in facts.Members)
+        foreach (ExaminedHost host in facts.Members)
         {
             CertificateDocument[] further = TrustedCas.NotSigning(host.Ca?.Documents ?? [], LeafFiles(host));
             if (further.Length > 0)
@@ -39,7 +39,7 @@ internal static class TrustFindings
     }
 
     // The finding about the members already names the CAs that they trust too.
-    private static IEnumerable<Finding> FindFurtherCasOfApiServers(ClusterFacts facts)
+    private static IEnumerable<Finding> FindFurtherCasOfApiServers(StatusFacts facts)
     {
         HashSet<string> known = [.. CasOfMembers(facts).Select(ca => ca.Sha256)];
         IReadOnlyList<CertificateDocument?>[] leafFiles = [.. facts.Members.SelectMany(LeafFiles)];
@@ -64,10 +64,10 @@ internal static class TrustFindings
         }
     }
 
-    private static IEnumerable<Finding> FindTrustedKubernetesCa(ClusterFacts facts)
+    private static IEnumerable<Finding> FindTrustedKubernetesCa(StatusFacts facts)
     {
         IEnumerable<CertificateDocument?> clientCas =
-            [.. facts.ControlPlane.SelectMany(host => host.ClientCa?.Documents ?? []), .. facts.Kubernetes?.ClientCas ?? []];
+            [.. facts.ControlPlane.SelectMany(host => host.ClientCa?.Documents ?? []), .. facts.Kubernetes.OrNull?.ClientCas ?? []];
         CertificateDocument[] trusted = CasOfMembers(facts);
         CertificateDocument[] shared =
         [
@@ -84,9 +84,9 @@ internal static class TrustFindings
         }
     }
 
-    private static CertificateDocument[] CasOfMembers(ClusterFacts facts)
+    private static CertificateDocument[] CasOfMembers(StatusFacts facts)
         => [.. facts.Members.SelectMany(host => host.Ca?.Documents ?? []).OfType<CertificateDocument>().DistinctBy(ca => ca.Sha256)];
 
-    private static IReadOnlyList<CertificateDocument?>[] LeafFiles(HostFacts host)
+    private static IReadOnlyList<CertificateDocument?>[] LeafFiles(ExaminedHost host)
         => [.. KubeadmCertificates.MemberNames.Select(name => host.Certificates.GetValueOrDefault(name)?.Documents ?? [])];
 }

@@ -1,9 +1,9 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Status.Findings;
 /// <summary>Finds unfinished operations, and the commands that finish them. <see cref="UnfinishedRestore"/> does so for restores.</summary>
 internal static class UnfinishedFindings
 {
-    public static IEnumerable<Finding> FindMemberChange(ClusterFacts facts)
+    public static IEnumerable<Finding> FindMemberChange(StatusFacts facts)
     {
         // A record can be left over from a change that never began, or on a host that missed the end of the change. It counts only if the
         // member list shows an unfinished change that the recorded command would finish.
@@ -31,7 +31,7 @@ internal static class UnfinishedFindings
         }
     }
 
-    public static IEnumerable<Finding> FindMigration(ClusterFacts facts)
+    public static IEnumerable<Finding> FindMigration(StatusFacts facts)
     {
         if (facts.Claims.Migration is not { } recorded)
         {
@@ -78,7 +78,7 @@ internal static class UnfinishedFindings
         }
     }
 
-    public static IEnumerable<Finding> FindUnknownOperations(ClusterFacts facts)
+    public static IEnumerable<Finding> FindUnknownOperations(StatusFacts facts)
     {
         if (UnfinishedRule.UnknownOperations(facts) is { } files)
         {
@@ -87,7 +87,7 @@ internal static class UnfinishedFindings
         }
     }
 
-    public static IEnumerable<Finding> FindUpgrade(ClusterFacts facts)
+    public static IEnumerable<Finding> FindUpgrade(StatusFacts facts)
     {
         Version[] versions = [.. facts.Health.Select(h => EtcdImage.VersionOf(h.Version ?? "")).OfType<Version>().Distinct().Order()];
         OperationRecord?[] records = [.. facts.Members.Select(host => host.Recorded(OperationKind.Upgrade))];
@@ -125,7 +125,7 @@ internal static class UnfinishedFindings
         yield return new Finding(UpgradeUnfinished, Warning, null, evidence, finish, rollBack);
     }
 
-    public static IEnumerable<Finding> FindCaRotation(ClusterFacts facts)
+    public static IEnumerable<Finding> FindCaRotation(StatusFacts facts)
     {
         if (facts.Staged.IsRotatingCa)
         {
@@ -141,13 +141,13 @@ internal static class UnfinishedFindings
         }
     }
 
-    private static List<Proposal> StepsForOtherRotation(ClusterFacts facts)
+    private static List<Proposal> StepsForOtherRotation(StatusFacts facts)
     {
         List<Proposal> steps = [];
         RotationRecord? record = facts.Claims.MostRecorded<RotationRecord>(facts.Members);
         if (record is not null && facts.Claims.DoubtAbout(record) is not null)
         {
-            IEnumerable<HostFacts> withRecord = facts.Members.Where(host => host.Recorded(OperationKind.CaRotation) == record);
+            IEnumerable<ExaminedHost> withRecord = facts.Members.Where(host => host.Recorded(OperationKind.CaRotation) == record);
             steps.AddRange(withRecord.Select(host => Proposals.FindCause(host.Member)));
         }
 
@@ -159,7 +159,7 @@ internal static class UnfinishedFindings
         return steps;
     }
 
-    private static Proposal FinishUpgrade(ClusterFacts facts, string target, UpgradeRecord? recorded)
+    private static Proposal FinishUpgrade(StatusFacts facts, string target, UpgradeRecord? recorded)
     {
         Proposal finish = facts.Commands.OnCluster($"Finish the change to etcd {target}.", "Update-EtcdCluster", ClusterOperation.Upgrade)
             .With("EtcdVersion", target);
@@ -180,7 +180,7 @@ internal static class UnfinishedFindings
     }
 
     // A record supplies the addresses, names and versions in a command. Unless most hosts have it, it only raises a question.
-    private static Proposal IfStarted(ClusterFacts facts, Proposal finish, OperationRecord? record)
+    private static Proposal IfStarted(StatusFacts facts, Proposal finish, OperationRecord? record)
     {
         if (record is null || facts.Claims.DoubtAbout(record) is not { } doubt)
         {
@@ -190,7 +190,7 @@ internal static class UnfinishedFindings
         return finish.If(Questions.DoubtfulChangeWasStarted.About(doubt));
     }
 
-    private static Finding ReportMemberChange(ClusterFacts facts, MemberChangeRecord recorded, Proposal finish)
+    private static Finding ReportMemberChange(StatusFacts facts, MemberChangeRecord recorded, Proposal finish)
     {
         // A repair in place or a removal takes nothing from the record that the member list does not show.
         bool hasNewNameOrAddress = recorded.Address is not null || recorded.NewName is not null;
@@ -209,7 +209,7 @@ internal static class UnfinishedFindings
     }
 
     /// <summary>Returns the command that finishes the change; null if the member list does not show the change as unfinished.</summary>
-    private static Proposal? FinishMemberChange(ClusterFacts facts, MemberChangeRecord change)
+    private static Proposal? FinishMemberChange(StatusFacts facts, MemberChangeRecord change)
     {
         EtcdMember? member = facts.Topology.Members.FirstOrDefault(one => one.Name == change.Member);
         if (member is null)
@@ -231,6 +231,6 @@ internal static class UnfinishedFindings
         };
     }
 
-    private static Proposal? FinishAddition(ClusterFacts facts, EtcdMember added)
+    private static Proposal? FinishAddition(StatusFacts facts, EtcdMember added)
         => MemberListRule.Find(facts.Quorum, added) is null ? null : facts.Commands.Add(added);
 }

@@ -8,6 +8,7 @@ using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -15,7 +16,7 @@ namespace EtcdHa.Core.Status.Findings;
 
 /// <summary>Diagnoses an interrupted restore, and finds the steps that resume it or abandon it.</summary>
 /// <param name="marked">The hosts that have the record of a restore.</param>
-internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
+internal sealed class UnfinishedRestore(StatusFacts facts, ExaminedHost[] marked)
 {
     private static readonly string StartControlPlane = ShellSteps.Shell(StoppedControlPlane.ForStackedRestore.ManualStart);
 
@@ -67,14 +68,14 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
     }
 
     /// <summary>Returns null if no host has the record of a restore.</summary>
-    public static UnfinishedRestore? Find(ClusterFacts facts)
+    public static UnfinishedRestore? Find(StatusFacts facts)
     {
-        HostFacts[] marked = [.. facts.OwnHosts.Where(host => host.Restore is not null)];
+        ExaminedHost[] marked = [.. facts.OwnHosts.Where(host => host.Restore is not null)];
         return marked.Length > 0 ? new(facts, marked) : null;
     }
 
     /// <summary>Reports a restore that keeps other commands from running. It makes the topology differ from the hosts on purpose.</summary>
-    public static IEnumerable<Finding> FindBlockingRestore(ClusterFacts facts)
+    public static IEnumerable<Finding> FindBlockingRestore(StatusFacts facts)
     {
         if (UnfinishedRule.IsRestoring(facts) && Diagnose(facts) is { } finding)
         {
@@ -83,7 +84,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
     }
 
     /// <summary>Reports what any other restore has left on the hosts.</summary>
-    public static IEnumerable<Finding> FindLeftovers(ClusterFacts facts)
+    public static IEnumerable<Finding> FindLeftovers(StatusFacts facts)
     {
         if (!UnfinishedRule.IsRestoring(facts) && Diagnose(facts) is { } finding)
         {
@@ -91,9 +92,9 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         }
     }
 
-    private static Finding? Diagnose(ClusterFacts facts)
+    private static Finding? Diagnose(StatusFacts facts)
     {
-        HostFacts[] stopped = [.. facts.OwnHosts.Where(host => host.IsControlPlaneStopped)];
+        ExaminedHost[] stopped = [.. facts.OwnHosts.Where(host => host.IsControlPlaneStopped)];
         if (Find(facts) is { } restore)
         {
             return restore.Report(stopped);
@@ -115,17 +116,17 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         return new Finding(EtcdFindingId.RestoreUnfinished, Critical, null, evidence, start);
     }
 
-    private static string Names(IEnumerable<HostFacts> hosts) => Proposals.Names(hosts.Select(host => host.Member));
+    private static string Names(IEnumerable<ExaminedHost> hosts) => Proposals.Names(hosts.Select(host => host.Member));
 
-    private bool IsRestored(HostFacts host) => host.IsRestoredBy(_record);
+    private bool IsRestored(ExaminedHost host) => host.IsRestoredBy(_record);
 
-    private bool LacksManifest(HostFacts host) => facts.Roles.Of(host) == HostRole.Member && !host.IsInstalled;
+    private bool LacksManifest(ExaminedHost host) => facts.Roles.Of(host) == HostRole.Member && !host.IsInstalled;
 
     // The ID of the restored cluster depends on its members and their addresses.
     private bool CreatesClusterOf(IReadOnlyList<EtcdMember> members) => _record.ClusterId
         == EtcdIds.Hex(EtcdIds.ClusterId(Topology with { Members = members, InitialClusterToken = _record.Token, ClusterId = null }));
 
-    private Finding Report(HostFacts[] stopped)
+    private Finding Report(ExaminedHost[] stopped)
     {
         string evidence = $"a restore is unfinished on {Names(marked)}";
         if (stopped.Length > 0)
@@ -188,7 +189,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
     // Checks that the restore has stopped enough members to end the quorum, and that none of them has run since.
     private bool HasStoppedCluster()
     {
-        HostFacts[] stopped = [.. marked.Where(host => host.Restore!.HasStayedStopped is not null)];
+        ExaminedHost[] stopped = [.. marked.Where(host => host.Restore!.HasStayedStopped is not null)];
         int members = OnlyMember is null ? Topology.Members.Count : 1;
         if (facts.RespondingClusterId is not null || QuorumRule.IsMajority(members - stopped.Length, members))
         {
@@ -197,7 +198,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
 
         return stopped.All(host => IsRestored(host) || IsStillStopped(host));
 
-        static bool IsStillStopped(HostFacts host) => host.Restore!.HasStayedStopped == true && !host.Etcd.MayRun;
+        static bool IsStillStopped(ExaminedHost host) => host.Restore!.HasStayedStopped == true && !host.Etcd.MayRun;
     }
 
     /// <summary>Returns null if the restore cannot be resumed safely.</summary>
@@ -371,7 +372,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
     {
         string folder = PosixShell.Word(RestoreRecord.Folder(Topology));
         string delete = ShellSteps.Shell($"[ ! -f {folder}/mark ] || rm -r {folder}");
-        HostFacts[] hosts =
+        ExaminedHost[] hosts =
         [
             .. facts.OwnHosts.Where(host => host.Restore is not null || host.IsControlPlaneStopped)
                 .Where(host => facts.Roles.Of(host) != HostRole.Leftover),

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Status.Advice;
 using EtcdHa.Core.Status.Facts;
@@ -12,14 +11,14 @@ namespace EtcdHa.Core.Status.Views;
 /// </summary>
 internal static class ClusterStatus
 {
-    public static EtcdClusterStatus Of(ClusterFacts facts)
+    public static EtcdClusterStatus Of(StatusFacts facts)
     {
         IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Diagnose(facts);
         string[] versions = [.. facts.Health.Select(h => h.Version).OfType<string>().Distinct().Order(StringComparer.Ordinal)];
         DatabaseUse? fullest = DataFindings.FullestDatabase(facts);
 
         // A caller may keep the status of thousands of clusters, and no view needs the hosts' raw answers.
-        ClusterFacts kept = facts with { Hosts = [.. facts.Hosts.Select(host => host with { Answer = null })] };
+        StatusFacts kept = facts with { Hosts = [.. facts.Hosts.Select(host => host with { Answer = null })] };
         return new EtcdClusterStatus
         {
             StagingPath = facts.Staged.Path,
@@ -37,7 +36,7 @@ internal static class ClusterStatus
             Alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()],
             PendingMembers = [.. facts.Quorum.Members.Where(m => m.IsLearner || !m.HasStarted).Select(m => m.DisplayName)],
             ApiServers = [.. ApiServerFindings.DescribeStates(facts)],
-            ObjectRisks = DeletionForecast.Best(facts.ControlPlane)?.Risks ?? [],
+            ObjectRisks = ControlPlaneCheck.BestForecast(facts.ControlPlane)?.Risks ?? [],
             Findings = findings,
             NextSteps = [.. Planner.NextSteps(findings)],
             FindCopies = new(() => IndexedList.Of<EtcdDataCopy>([.. kept.Copies.Select(copy => CopyAdvice.Describe(kept, copy))])),

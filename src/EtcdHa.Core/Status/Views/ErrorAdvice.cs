@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Engine;
@@ -6,6 +5,7 @@ using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using static EtcdHa.EtcdError;
 
@@ -29,7 +29,7 @@ internal static class ErrorAdvice
 
     public static void Add(EtcdHaException error, EtcdClusterStatus status)
     {
-        var facts = (ClusterFacts)status.Facts!;
+        StatusFacts facts = StatusFacts.Behind(status)!;
         error.Findings = status.Findings;
         if (error.Id == BootstrapRefused && WasUninstalled(facts))
         {
@@ -56,7 +56,7 @@ internal static class ErrorAdvice
     }
 
     /// <summary>Returns the text that lists the commands to which a cmdlet's warnings lead; null if none of them would help.</summary>
-    public static Message? AfterWarnings(IEnumerable<FollowUp> followUps, ClusterFacts facts)
+    public static Message? AfterWarnings(IEnumerable<FollowUp> followUps, StatusFacts facts)
     {
         IReadOnlyList<EtcdAction> steps = Planner.Plan(facts, followUps.Select(followUp => FollowUps.Propose(followUp, facts.Commands)));
         List<Message> lines = [.. StepText.ToItems(steps)];
@@ -88,11 +88,12 @@ internal static class ErrorAdvice
             return $"{origin}: {BackupText.Describe(backup)}." + commandWith(copy.Path);
         }
 
-        return StepText.Describe(RestoreAdvice.PlanUse(rivals.Facts, copy, rivals.Request.RollsBack));
+        StatusFacts facts = new(rivals.Facts) { BackupFolder = Path.GetDirectoryName(rivals.Request.SnapshotPath) };
+        return StepText.Describe(RestoreAdvice.PlanUse(facts, copy, rivals.Request.RollsBack));
     }
 
     // A reinstalled host has no renamed data, and a host that was wiped by hand still has its record.
-    private static bool WasUninstalled(ClusterFacts facts)
+    private static bool WasUninstalled(StatusFacts facts)
     {
         bool isGone = facts.Topology.Members.All(m => facts.HostOf(m) is { Records.Count: 0 } host && !MemberRemover.HasEtcd(host));
         int withRenamedData = facts.Hosts.Count(host => host.OtherDatabases.Any(other => OtherDatabase.IsLeftOnPurpose(other.Path)));

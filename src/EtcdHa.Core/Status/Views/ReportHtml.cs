@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views.Html;
 
 namespace EtcdHa.Core.Status.Views;
@@ -13,11 +13,11 @@ internal static class ReportHtml
     /// <param name="author">Who creates the report, and where, such as "ada on ws1".</param>
     public static string Write(EtcdClusterStatus status, string author, string moduleVersion)
     {
-        var facts = (ClusterFacts)status.Facts!;
+        StatusFacts facts = StatusFacts.Behind(status)!;
         Markup[] sections =
         [
             SummarySection.Write(status, facts, $"by {author} with EtcdHa {moduleVersion}"), MembersSection.Write(facts),
-            BackupsSection.Write(facts), PlanSection.Write(facts.Drift), CertificatesSection.Write(facts),
+            BackupsSection.Write(facts), PlanSection.Write(facts.Drift.OrNull), CertificatesSection.Write(facts),
             ControlPlaneSection.Write(facts.ControlPlane), ClusterSection.Write(facts.Topology), FilesSection.Write(facts),
             AboutSection.Write(),
         ];

@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Views;
 
@@ -18,7 +19,7 @@ internal static class StatusSummary
     /// <summary>Returns a message as one line, for a monitoring system.</summary>
     public static string Line(Message message) => string.Join(' ', message.ToString().Split('\n').Select(line => line.Trim()));
 
-    public static string Voters(EtcdQuorum quorum, ClusterFacts? facts)
+    public static string Voters(EtcdQuorum quorum, StatusFacts? facts)
     {
         int voters = facts?.VoterCount ?? quorum.Voters;
         bool hasUnknown = quorum.HasQuorum is null || voters > quorum.Voters;
@@ -26,14 +27,14 @@ internal static class StatusSummary
             + $"{(voters / 2) + 1} needed for quorum";
     }
 
-    public static string Quorum(EtcdQuorum quorum, ClusterFacts? facts = null)
+    public static string Quorum(EtcdQuorum quorum, StatusFacts? facts = null)
         => $"{Voters(quorum, facts)}."
             + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {Plural.Of(quorum.FaultTolerance, "failure")}." : "");
 
     /// <summary>Returns a member's state in a few words. Only a host that answers neither etcd's clients nor SSH is unreachable.</summary>
-    public static string HealthOf(EtcdQuorumMember? entry, EtcdMember? member, ClusterFacts? facts)
+    public static string HealthOf(EtcdQuorumMember? entry, EtcdMember? member, StatusFacts? facts)
     {
-        HostFacts? host = member is null ? null : facts?.HostOf(member);
+        ExaminedHost? host = member is null ? null : facts?.HostOf(member);
         return (entry, host?.Etcd) switch
         {
             (_, { MissingMount: not null } etcd) => etcd.IsRunning ? "running without its disk" : "down, disk not mounted",

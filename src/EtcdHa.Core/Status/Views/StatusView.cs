@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
@@ -19,7 +18,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
     // The operator needs the list of the copies to answer these questions.
     private const EtcdActionCondition AboutCopies = EtcdActionCondition.NoNewerCopyExists | EtcdActionCondition.EarlierDataIsWanted;
 
-    private readonly ClusterFacts? _facts = cluster.Facts as ClusterFacts;
+    private readonly StatusFacts? _facts = StatusFacts.Behind(cluster);
     private readonly EtcdFinding[] _problems = [.. cluster.Findings.Where(finding => finding.IsProblem)];
     private readonly List<string> _leftOut = [];
 
@@ -29,7 +28,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
     private EtcdAction[] Later => [.. cluster.NextSteps.Except(Fixes)];
 
     public static Message Of(EtcdClusterStatus cluster)
-        => new StatusView(cluster, cluster.Facts is ClusterFacts facts && facts.Parts.HasFlag(FactParts.Drift)).Write();
+        => new StatusView(cluster, StatusFacts.Behind(cluster)?.IsDetailed == true).Write();
 
     public Message Write()
     {

@@ -1,15 +1,16 @@
 using System.Collections.Concurrent;
 using EtcdHa.Async;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Status.Advice;
 using EtcdHa.Core.Status.Collect;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Connections;
@@ -283,7 +284,7 @@ internal sealed class ClusterWork(
         }
     }
 
-    public Task<ClusterFacts> ReadFactsAsync(StatusOptions options, CancellationToken cancellationToken)
+    public Task<StatusFacts> ReadFactsAsync(StatusOptions options, CancellationToken cancellationToken)
         => pipeline.RepeatAfterPromptAsync(() => Reader(options).ReadFactsAsync(topology, stagingPath, cancellationToken));
 
     /// <summary>If the query fails, the status gives the reason.</summary>
@@ -343,7 +344,7 @@ internal sealed class ClusterWork(
         }
 
         EtcdClusterStatus status = await ReadStatusForAdviceAsync(cancellationToken);
-        if (ErrorAdvice.AfterWarnings(_followUps.Distinct(), (ClusterFacts)status.Facts!) is { } steps)
+        if (ErrorAdvice.AfterWarnings(_followUps.Distinct(), StatusFacts.Behind(status)!) is { } steps)
         {
             pipeline.WriteWarning(steps);
         }
@@ -354,7 +355,7 @@ internal sealed class ClusterWork(
 
     // This command still holds the locks.
     private Task<EtcdClusterStatus> ReadStatusForAdviceAsync(CancellationToken cancellationToken)
-        => ReadStatusAsync(new() { IgnoresLocks = true, Parts = FactParts.Diagnosis | FactParts.Causes }, cancellationToken);
+        => ReadStatusAsync(new() { IgnoresLocks = true }, cancellationToken);
 
     private void WriteErrors(IReadOnlyList<Failure> failures)
     {

@@ -1,7 +1,6 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
-using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Status.Collect;
 using EtcdHa.Errors;
@@ -162,13 +161,13 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        FactParts parts = Detailed ? FactParts.Detailed : FactParts.Status;
         StatusOptions options = new()
         {
             Limits = FactLimits.Within(Timeout),
             ThrottleLimit = ThrottleLimit,
             IsThroughSsh = ThroughSsh,
-            Parts = SkipHostCheck ? parts & ~FactParts.OverSsh : parts,
+            Depth = Detailed ? StatusDepth.Detailed : StatusDepth.Status,
+            SkipsHosts = SkipHostCheck,
             Backups = _givenPaths.Count > 0 ? _backups : null,
             BackupFolder = _backupPaths.Find(Directory.Exists),
             OtherFiles = SnapshotSearch.OthersIn(_backupPaths, _backups),

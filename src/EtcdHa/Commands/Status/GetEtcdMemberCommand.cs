@@ -1,6 +1,5 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Facts;
-using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Status.Collect;
 using EtcdHa.Core.Status.Facts;
 
@@ -56,8 +55,8 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        StatusOptions options = new() { Parts = FactParts.Members, ThrottleLimit = ThrottleLimit, Limits = FactLimits.Within(Timeout) };
-        ClusterFacts facts = await cluster.ReadFactsAsync(options, cancellationToken);
+        StatusOptions options = new() { Depth = StatusDepth.Members, ThrottleLimit = ThrottleLimit, Limits = FactLimits.Within(Timeout) };
+        StatusFacts facts = await cluster.ReadFactsAsync(options, cancellationToken);
         cluster.Pipeline.WriteObjects(
             from status in MemberStatuses.ListAll(facts)
             where Member is null || cluster.Members.Any(member => member.Name == status.Member?.Name)

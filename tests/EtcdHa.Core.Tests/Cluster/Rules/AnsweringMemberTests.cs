@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Cluster.Rules.OtherTools;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Tests.Status.Diagnosis;
 
 namespace EtcdHa.Core.Tests.Cluster.Rules;
@@ -23,7 +24,7 @@ public sealed class AnsweringMemberTests
     [Fact]
     public void The_address_in_LostMember_overrides_an_open_port_but_not_an_answer_from_the_cluster()
     {
-        ClusterFacts listening = Facts(UnreachableState.Listening);
+        StatusFacts listening = Facts(UnreachableState.Listening);
         string address = listening.Topology.Members[1].Address;
 
         EtcdHaException refusal = Refusal(listening)!;
@@ -42,16 +43,16 @@ public sealed class AnsweringMemberTests
 
         static string Instructions(UnreachableState state)
         {
-            ClusterFacts facts = Facts(state, EtcdManager.Systemd);
+            StatusFacts facts = Facts(state, EtcdManager.Systemd);
             return ManagerRule.Instructions(facts, Request(facts)).ToString();
         }
     }
 
-    private static ClusterFacts Facts(UnreachableState second, EtcdManager manager = EtcdManager.EtcdHa)
+    private static StatusFacts Facts(UnreachableState second, EtcdManager manager = EtcdManager.EtcdHa)
     {
         ModelHost exited = ModelHost.Healthy with { Pod = Pod.Exited };
         ModelHost dead = exited with { IsReachable = false };
-        ClusterFacts facts = ModelFacts.Of(new([exited, dead, dead]));
+        StatusFacts facts = ModelFacts.Of(new([exited, dead, dead]));
         return facts with
         {
             Topology = facts.Topology with { ManagedBy = manager },
@@ -59,12 +60,12 @@ public sealed class AnsweringMemberTests
         };
     }
 
-    private static RestoreRequest Request(ClusterFacts facts)
+    private static RestoreRequest Request(StatusFacts facts)
     {
         EtcdMember survivor = facts.Topology.Members[0];
         return new([survivor]) { Survivor = survivor.Name, OnlyMember = survivor.Name };
     }
 
-    private static EtcdHaException? Refusal(ClusterFacts facts, params string[] lost)
+    private static EtcdHaException? Refusal(StatusFacts facts, params string[] lost)
         => (Request(facts) with { LostMembers = lost }).Refusal(facts);
 }

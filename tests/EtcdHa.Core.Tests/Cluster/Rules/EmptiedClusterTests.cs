@@ -1,6 +1,6 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Status.Diagnosis;
 using Google.Protobuf;
@@ -11,9 +11,9 @@ public sealed class EmptiedClusterTests
 {
     private static readonly DateTimeOffset Created = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
 
-    internal static ClusterFacts Emptied => With(Created, Created.AddDays(-30));
+    internal static StatusFacts Emptied => With(Created, Created.AddDays(-30));
 
-    internal static ClusterFacts Unlisted => With(Created);
+    internal static StatusFacts Unlisted => With(Created);
 
     [Fact]
     public void An_emptied_cluster_may_have_lost_data_and_the_operator_can_keep_it()
@@ -30,7 +30,7 @@ public sealed class EmptiedClusterTests
     [InlineData(false, true)]
     public async Task One_emptied_member_is_no_emptied_cluster_while_another_has_the_data(bool hasOtherTheData, bool isEmptied)
     {
-        KubernetesUse emptied = Emptied.Kubernetes!;
+        KubernetesUse emptied = Emptied.Kubernetes.OrNull!;
         IReadOnlyList<EtcdMember> members = Emptied.Topology.Members;
         KubernetesUse other = hasOtherTheData ? emptied with { WithoutKubeadmSince = null } : emptied;
 
@@ -42,7 +42,7 @@ public sealed class EmptiedClusterTests
     [Fact]
     public void While_the_members_disagree_their_keys_are_counted_and_no_role_binding_is_created()
     {
-        ClusterFacts facts = Casebook.Cases["kubernetes: the administrator has no permissions"]() with
+        StatusFacts facts = Casebook.Cases["kubernetes: the administrator has no permissions"]() with
         {
             Comparison = Casebook.Cases["data: no majority"]().Comparison,
         };
@@ -69,11 +69,11 @@ public sealed class EmptiedClusterTests
     [InlineData(KubernetesUse.AdminBinding, true, false)]
     public void Missing_role_bindings_show_the_loss_although_the_old_namespace_is_left(string binding, bool isForbidden, bool isEmptied)
     {
-        ClusterFacts facts = With(Created, Created.AddSeconds(5));
+        StatusFacts facts = With(Created, Created.AddSeconds(5));
         ApiServerAnswers answers = new([]) { IsForbidden = isForbidden };
         facts = facts with
         {
-            Kubernetes = facts.Kubernetes! with { KubeadmBindings = binding.Length == 0 ? [] : [binding] },
+            Kubernetes = facts.Kubernetes.OrNull! with { KubeadmBindings = binding.Length == 0 ? [] : [binding] },
             ControlPlane = [facts.ControlPlane[0] with { Answers = answers }],
         };
 
@@ -83,11 +83,11 @@ public sealed class EmptiedClusterTests
     [Fact]
     public void A_deleted_admin_binding_is_created_again_only_after_the_operator_has_kept_the_data()
     {
-        ClusterFacts kept = Casebook.Cases["kubernetes: the administrator has no permissions"]();
+        StatusFacts kept = Casebook.Cases["kubernetes: the administrator has no permissions"]();
         kept = kept with { ControlPlane = [kept.ControlPlane[0] with { SetUpAt = Created.AddSeconds(5) }] };
-        ClusterFacts open = kept with
+        StatusFacts open = kept with
         {
-            Kubernetes = kept.Kubernetes! with { WithoutKubeadmSince = Created, KubeadmBindings = ["kubeadm:kubelet-bootstrap"] },
+            Kubernetes = kept.Kubernetes.OrNull! with { WithoutKubeadmSince = Created, KubeadmBindings = ["kubeadm:kubelet-bootstrap"] },
         };
 
         Assert.Contains(ClusterStatus.Of(open).NextSteps, step => step.Kind == EtcdActionKind.KeepData);
@@ -109,7 +109,7 @@ public sealed class EmptiedClusterTests
     [Fact]
     public void After_a_break_etcd_is_stopped_first_although_no_control_plane_is_listed()
     {
-        ClusterFacts facts = Casebook.Stacked(ModelHost.Healthy with { Trouble = Trouble.StartedEmpty });
+        StatusFacts facts = Casebook.Stacked(ModelHost.Healthy with { Trouble = Trouble.StartedEmpty });
 
         EtcdAction first = ClusterStatus.Of(facts with { Kubernetes = Unlisted.Kubernetes }).NextSteps[0];
 
@@ -138,9 +138,9 @@ public sealed class EmptiedClusterTests
         Assert.Null(KubernetesUse.CreationTimeIn(ByteString.CopyFromUtf8("k8s:enc:aescbc:v1:key1:")));
     }
 
-    private static ClusterFacts With(DateTimeOffset? withoutKubeadmSince, params DateTimeOffset?[] setUps) => FactEdits.Healthy with
+    private static StatusFacts With(DateTimeOffset? withoutKubeadmSince, params DateTimeOffset?[] setUps) => FactEdits.Healthy with
     {
-        Kubernetes = new(HasData: true, ["10.0.0.20"], []) { WithoutKubeadmSince = withoutKubeadmSince },
+        Kubernetes = new KubernetesUse(HasData: true, ["10.0.0.20"], []) { WithoutKubeadmSince = withoutKubeadmSince },
         ControlPlane = [.. setUps.Select((time, i) => new ControlPlaneCheck($"cp{i}", []) { SetUpAt = time, Addresses = ["10.0.0.20"] })],
     };
 }

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Features.ControlPlane;
 
 namespace EtcdHa.Core.Tests.Cluster.Rules;
 

@@ -1,9 +1,9 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Status.Diagnosis;
 
@@ -19,7 +19,7 @@ public sealed class OldPeersTests
     [Fact]
     public void A_peer_that_only_the_snapshot_names_must_answer_or_be_declared_lost()
     {
-        ClusterFacts facts = Facts(new(Role.Voter, Data.Empty, Pod.Exited));
+        StatusFacts facts = Facts(new(Role.Voter, Data.Empty, Pod.Exited));
 
         EtcdAction restore = Assert.Single(ClusterStatus.Of(facts).NextSteps);
 
@@ -30,7 +30,7 @@ public sealed class OldPeersTests
 
     [Fact]
     public void A_peer_that_the_data_of_a_member_lists_as_removed_may_be_silent()
-        => Assert.Equal((Peer, true), PeerOf(Facts(Down, host => host with { StoredMembers = new([], ["2"]) })));
+        => Assert.Equal((Peer, true), PeerOf(Facts(Down, host => host.WithMembers(new([], ["2"])))));
 
     [Fact]
     public void A_member_list_without_a_peer_does_not_show_that_it_was_removed()
@@ -39,9 +39,9 @@ public sealed class OldPeersTests
     [Fact]
     public void A_peer_in_the_data_of_a_member_counts_for_a_restore_from_that_member()
     {
-        ClusterFacts facts = Facts(Down, host => host with { StoredMembers = new([MemberAt("3", "https://10.0.0.8:2380")], []) });
+        StatusFacts facts = Facts(Down, host => host.WithMembers(new([MemberAt("3", "https://10.0.0.8:2380")], [])));
 
-        OldPeer peer = Assert.Single(OldPeers.Of(facts, new(facts.Topology.Members) { Survivor = "infra0" }));
+        OldPeer peer = Assert.Single(OldPeers.Of(facts, new(facts.Topology.Members) { Survivor = "infra0" }, facts.Staged.Topology));
 
         Assert.Equal(("10.0.0.8", false), (peer.Address, peer.MayBeSilent));
     }
@@ -51,7 +51,7 @@ public sealed class OldPeersTests
     [InlineData($"https://{Peer}:99999")]
     public void The_advice_for_a_rollback_names_a_peer_that_only_the_member_list_of_a_healthy_member_has(string peerUrl)
     {
-        ClusterFacts facts = ModelFacts.Of(new([ModelHost.Healthy]), host => host with { StoredMembers = null });
+        StatusFacts facts = ModelFacts.Of(new([ModelHost.Healthy]), host => host.WithMembers(null));
         EtcdClusterMember replaced = new("2", "infra1", [peerUrl], [$"https://{Peer}:2379"], IsLearner: false);
         EtcdEndpointHealth row = facts.Quorum.Members[0].Health! with { Member = facts.Topology.Members[0] };
         facts = facts.With(facts.View with { Sides = [new([row], [replaced])] });
@@ -66,10 +66,10 @@ public sealed class OldPeersTests
     [InlineData(true)]
     public void A_peer_in_a_configuration_may_be_silent_only_if_a_database_has_a_member_list(bool hasList)
     {
-        ClusterFacts facts = ModelFacts.Of(new([Down]), host => host with
+        StatusFacts facts = ModelFacts.Of(new([Down]), host => host with
         {
             KubeadmConfig = $"initial-cluster: infra1=https://{Peer}:2380",
-            StoredMembers = hasList ? new([MemberAt("1", "https://10.0.0.6:2380")], []) : null,
+            Database = host.Summary with { Members = hasList ? new([MemberAt("1", "https://10.0.0.6:2380")], []) : null },
         });
 
         Assert.Equal((Peer, hasList), PeerOf(facts));
@@ -84,11 +84,11 @@ public sealed class OldPeersTests
     public void A_peer_in_the_manifest_is_hidden_neither_by_the_kubeadm_configuration_nor_by_the_running_etcd(bool hasConfig, string entry)
     {
         const string Own = "infra0=https://10.0.0.6:2380";
-        ClusterFacts facts = ModelFacts.Of(new([hasConfig ? Down : new(Role.Voter, Data.Own, Pod.Running)]), host => host with
+        StatusFacts facts = ModelFacts.Of(new([hasConfig ? Down : new(Role.Voter, Data.Own, Pod.Running)]), host => host with
         {
             KubeadmConfig = hasConfig ? $"initial-cluster: {Own}" : null,
             Etcd = host.Etcd with { Manifest = host.Etcd.Manifest!.Replace(Own, $"{Own},{entry}", StringComparison.Ordinal) },
-            StoredMembers = null,
+            Database = host.Summary with { Members = null },
         });
 
         Assert.Equal(Peer, PeerOf(facts).Host);
@@ -98,10 +98,10 @@ public sealed class OldPeersTests
     public void The_second_URL_of_a_member_is_no_other_peer()
     {
         const string Own = "https://10.0.0.6:2380", Second = "https://infra0.example:2380";
-        ClusterFacts facts = ModelFacts.Of(new([Down]), host => host with
+        StatusFacts facts = ModelFacts.Of(new([Down]), host => host with
         {
             KubeadmConfig = $"initial-cluster: infra0={Second},infra0={Own}",
-            StoredMembers = new([new("7", "infra0") { PeerUrls = [Second, Own] }], []),
+            Database = host.Summary with { Members = new([new("7", "infra0") { PeerUrls = [Second, Own] }], []) },
         });
 
         Assert.Empty(PeersOf(facts));
@@ -110,10 +110,10 @@ public sealed class OldPeersTests
     [Fact]
     public void A_peer_with_an_invalid_URL_in_a_configuration_must_be_declared_lost()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Down]), host => host with
+        StatusFacts facts = ModelFacts.Of(new([Down]), host => host with
         {
             KubeadmConfig = $"initial-cluster: infra1=https://{Peer}:99999",
-            StoredMembers = null,
+            Database = host.Summary with { Members = null },
         });
 
         Assert.Equal(($"https://{Peer}:99999", false), PeerOf(facts));
@@ -134,7 +134,7 @@ public sealed class OldPeersTests
     [InlineData("x. Run $(id)", "", "x.?Run???id?")]
     public void An_invalid_peer_URL_must_be_declared_lost_whatever_its_other_URLs_are(string peerUrls, string clientUrl, string named)
     {
-        ClusterFacts facts = Facts(new(Role.Voter, Data.Empty, Pod.Exited));
+        StatusFacts facts = Facts(new(Role.Voter, Data.Empty, Pod.Exited));
         SavedSnapshot saved = facts.Snapshots[0];
         EtcdSnapshotMember other = new("2", "other") { PeerUrls = peerUrls.Split(','), ClientUrls = [clientUrl] };
         facts = facts with { Snapshots = [new(saved.Content with { Members = [saved.Content.Members[0], other] }, saved.Backup)] };
@@ -153,7 +153,7 @@ public sealed class OldPeersTests
     [InlineData(true)]
     public void Only_its_ID_shows_that_a_member_with_an_invalid_peer_URL_is_in_the_topology(bool hasIdOfHost)
     {
-        ClusterFacts facts = Facts(Down);
+        StatusFacts facts = Facts(Down);
         string id = hasIdOfHost ? facts.Hosts[0].MemberId! : "9";
         EtcdSnapshotMember entry = new(id, "infra0") { PeerUrls = ["https://10.0.0.7:99999"], ClientUrls = ["https://10.0.0.6:2379"] };
         EtcdSnapshot snapshot = facts.Snapshots[0].Content with { Members = [entry] };
@@ -165,29 +165,29 @@ public sealed class OldPeersTests
     [Fact]
     public void A_drill_a_loopback_url_and_the_snapshot_of_another_cluster_have_no_old_peers()
     {
-        ClusterFacts facts = Facts(Down);
+        StatusFacts facts = Facts(Down);
         EtcdSnapshot snapshot = facts.Snapshots[0].Content;
         EtcdSnapshot local = snapshot with { Members = [MemberAt("2", "http://localhost:2380")] };
         EtcdSnapshot foreign = snapshot with { ClusterUid = ModelFacts.OtherUid, Members = [snapshot.Members[1]] };
 
-        Assert.Empty(OldPeers.Of(facts, Restore(facts) with { IsCopy = true }));
-        Assert.Empty(OldPeers.Of(facts with { Snapshots = [new(local)] }, Restore(facts)));
-        Assert.Empty(OldPeers.Of(facts with { Snapshots = [new(foreign)] }, Restore(facts)));
+        Assert.Empty(OldPeers.Of(facts, Restore(facts) with { IsCopy = true }, facts.Staged.Topology));
+        Assert.Empty(OldPeers.Of(facts with { Snapshots = [new(local)] }, Restore(facts), facts.Staged.Topology));
+        Assert.Empty(OldPeers.Of(facts with { Snapshots = [new(foreign)] }, Restore(facts), facts.Staged.Topology));
     }
 
     private static EtcdSnapshotMember MemberAt(string id, string url) => new(id, "other") { PeerUrls = [url] };
 
-    private static RestoreRequest Restore(ClusterFacts facts)
+    private static RestoreRequest Restore(StatusFacts facts)
         => new(facts.Topology.Members) { SnapshotPath = facts.Snapshots[0].Content.Path };
 
-    private static (string Host, bool MayBeSilent) PeerOf(ClusterFacts facts) => PeersOf(facts).Single();
+    private static (string Host, bool MayBeSilent) PeerOf(StatusFacts facts) => PeersOf(facts).Single();
 
-    private static IEnumerable<(string Host, bool MayBeSilent)> PeersOf(ClusterFacts facts)
-        => OldPeers.Of(facts, Restore(facts)).Select(peer => (peer.Address, peer.MayBeSilent));
+    private static IEnumerable<(string Host, bool MayBeSilent)> PeersOf(StatusFacts facts)
+        => OldPeers.Of(facts, Restore(facts), facts.Staged.Topology).Select(peer => (peer.Address, peer.MayBeSilent));
 
-    private static ClusterFacts Facts(ModelHost host, Func<HostFacts, HostFacts>? change = null)
+    private static StatusFacts Facts(ModelHost host, Func<ExaminedHost, ExaminedHost>? change = null)
     {
-        ClusterFacts facts = ModelFacts.Of(new([host]), change);
+        StatusFacts facts = ModelFacts.Of(new([host]), change);
         SavedSnapshot saved = facts.Snapshots[0];
         EtcdSnapshot content = saved.Content with { Members = [.. saved.Content.Members, MemberAt("2", $"https://{Peer}:2380")] };
         return facts with { Snapshots = [new(content, saved.Backup)] };

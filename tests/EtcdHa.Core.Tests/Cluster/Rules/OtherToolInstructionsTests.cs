@@ -1,8 +1,8 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Status.Diagnosis;
 
@@ -12,12 +12,12 @@ namespace EtcdHa.Core.Tests.Cluster.Rules;
 public sealed class OtherToolInstructionsTests
 {
     private static readonly ModelHost Up = ModelHost.Healthy;
-    private static readonly ClusterFacts Stacked = ModelFacts.Of(new ModelCluster([Up, Up, Up]).Stacked());
+    private static readonly StatusFacts Stacked = ModelFacts.Of(new ModelCluster([Up, Up, Up]).Stacked());
     private static readonly IReadOnlyList<EtcdMember> Members = Stacked.Topology.Members;
     private static readonly EtcdMember Last = Members[2];
     private static readonly EtcdMember Moved = Last with { Address = "10.0.1.8" };
 
-    private static readonly ClusterFacts Services = Stacked with
+    private static readonly StatusFacts Services = Stacked with
     {
         Topology = Stacked.Topology with { ManagedBy = EtcdManager.Systemd, DataDir = "/srv/etcd" },
         Hosts = [.. Stacked.Hosts.Select(host => host with { Unit = new("etcd-main.service", "active") })],
@@ -91,7 +91,7 @@ public sealed class OtherToolInstructionsTests
     [InlineData("unit", "/fast/wal")]
     public void A_printed_restore_and_a_printed_repair_replace_a_separate_write_ahead_log(string source, string directory)
     {
-        ClusterFacts facts = WithLog(source, directory);
+        StatusFacts facts = WithLog(source, directory);
         string log = directory.TrimEnd('/');
 
         Wording.Mentions(
@@ -122,7 +122,7 @@ public sealed class OtherToolInstructionsTests
     [Fact]
     public void A_printed_repair_and_a_printed_change_of_address_keep_a_second_peer_URL()
     {
-        ClusterFacts facts = Services with
+        StatusFacts facts = Services with
         {
             MemberList = [.. Services.MemberList!.Select(e => e with { PeerUrls = [.. e.PeerUrls, $"https://{e.Name}.example:2380"] })],
         };
@@ -137,7 +137,7 @@ public sealed class OtherToolInstructionsTests
     [Fact]
     public void The_only_stacked_member_changes_its_address_in_place()
     {
-        ClusterFacts facts = ModelFacts.Of(new ModelCluster([Up]).Stacked());
+        StatusFacts facts = ModelFacts.Of(new ModelCluster([Up]).Stacked());
 
         string text = ManagerRule.Instructions(facts, new ChangeMemberRequest(Members[0], Members[0] with { Address = "10.0.1.6" }))
             .ToString();
@@ -152,7 +152,7 @@ public sealed class OtherToolInstructionsTests
     [InlineData("/srv/etcd", "sudo kubeadm init phase etcd local --config <file with etcd.local.dataDir /srv/etcd>")]
     public void A_new_manifest_from_kubeadm_uses_the_data_directory_of_the_member(string directory, string command)
     {
-        ClusterFacts facts = ModelFacts.Of(new ModelCluster([Up, Up, Up with { Pod = Pod.NoManifest }]).Stacked());
+        StatusFacts facts = ModelFacts.Of(new ModelCluster([Up, Up, Up with { Pod = Pod.NoManifest }]).Stacked());
         facts = facts with { Topology = facts.Topology with { DataDir = directory } };
 
         Assert.EndsWith(
@@ -184,7 +184,7 @@ public sealed class OtherToolInstructionsTests
         Assert.DoesNotContain(absent, text, StringComparison.Ordinal);
     }
 
-    private static ClusterFacts WithLog(string source, string directory)
+    private static StatusFacts WithLog(string source, string directory)
     {
         var settings = EtcdCommandLine.Read(["--data-dir=/srv/etcd", $"--wal-dir={directory}"], [], []);
         if (source == "process")
@@ -193,13 +193,13 @@ public sealed class OtherToolInstructionsTests
                 Services, host => host with { Etcd = host.Etcd with { Own = [host.Etcd.Own[0] with { Settings = settings }] } });
         }
 
-        ClusterFacts stopped = FactEdits.WithHosts(Services, host => host with { Etcd = host.Etcd with { Own = [] } });
+        StatusFacts stopped = FactEdits.WithHosts(Services, host => host with { Etcd = host.Etcd with { Own = [] } });
         return source == "unit"
             ? FactEdits.WithHosts(stopped, host => host with { UnitSettings = settings })
             : stopped with { Topology = stopped.Topology with { ExtraArgs = [new("wal-dir", directory)] } };
     }
 
-    private static ClusterFacts FactsOf(EtcdManager manager) => manager == EtcdManager.Kubeadm ? Stacked : Services;
+    private static StatusFacts FactsOf(EtcdManager manager) => manager == EtcdManager.Kubeadm ? Stacked : Services;
 
     private static IEnumerable<(string Name, string Text)> Refusals(EtcdManager manager) =>
         from request in Requests.OrderBy(pair => pair.Key, StringComparer.Ordinal)

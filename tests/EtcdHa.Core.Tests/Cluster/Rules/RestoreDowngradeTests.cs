@@ -1,6 +1,6 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Tests.Status;
 using EtcdHa.Core.Tests.Status.Diagnosis;
 
@@ -15,7 +15,7 @@ public sealed class RestoreDowngradeTests
     [InlineData(6, "RestoreWouldDowngrade")]
     public void A_survivor_is_not_restored_with_an_etcd_that_is_older_than_its_data(int dataMinor, string? error)
     {
-        ClusterFacts facts = Casebook.External(Exited).WithHosts(host => host with { DataMinor = dataMinor });
+        StatusFacts facts = Casebook.External(Exited).WithHosts(host => host with { Database = host.Summary with { Minor = dataMinor } });
 
         Assert.Equal(error, new RestoreRequest(facts.Topology.Members) { Survivor = "infra0" }.DataRefusal(facts)?.ErrorId);
     }
@@ -23,7 +23,7 @@ public sealed class RestoreDowngradeTests
     [Fact]
     public void A_snapshot_is_not_restored_on_a_stacked_node_whose_manifest_has_an_older_image()
     {
-        ClusterFacts facts = Casebook.Stacked(Exited)
+        StatusFacts facts = Casebook.Stacked(Exited)
             .WithHosts(host => host with { Etcd = FactEdits.WithManifest(host.Etcd, "3.5.16-0", "3.4.23-0") });
         EtcdSnapshot snapshot = facts.Snapshots[0].Content with { ClusterVersion = "3.5.0" };
         var request = new RestoreRequest(facts.Topology.Members) { SnapshotPath = snapshot.Path };
@@ -36,7 +36,7 @@ public sealed class RestoreDowngradeTests
     [InlineData(false)]
     public void A_topology_from_before_kubeadm_upgrade_does_not_refuse_the_restore_of_a_newer_snapshot(bool isRunning)
     {
-        ClusterFacts facts = Casebook.Stacked(isRunning ? ModelHost.Healthy : Exited).WithHosts(host => host with
+        StatusFacts facts = Casebook.Stacked(isRunning ? ModelHost.Healthy : Exited).WithHosts(host => host with
         {
             Etcd = host.Etcd with { Manifest = host.Etcd.Manifest!.Replace("3.5.16-0", "3.6.5-0", StringComparison.Ordinal) },
         });
@@ -52,7 +52,7 @@ public sealed class RestoreDowngradeTests
     [InlineData(false, "LocalStateStale")]
     public void A_topology_from_before_kubeadm_upgrade_refuses_a_repair_only_if_the_node_has_no_manifest(bool hasManifest, string? error)
     {
-        ClusterFacts facts = Casebook.Stacked(ModelHost.Healthy, ModelHost.Healthy, Exited);
+        StatusFacts facts = Casebook.Stacked(ModelHost.Healthy, ModelHost.Healthy, Exited);
         EtcdMember member = facts.Topology.Members[2];
         facts = facts.WithHosts(host => host with
         {

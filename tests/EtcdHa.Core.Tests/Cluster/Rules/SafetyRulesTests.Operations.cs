@@ -238,7 +238,7 @@ public sealed partial class SafetyRulesTests
         ClusterFacts moved = WithEntry(With(Healthy(), Empty(Three, 2)), 2, e => e with { PeerUrls = ["https://10.0.0.9:2380"] });
 
         AssertRefuses(
-            FreshnessRule.UnlistedMembersRefusal, Facts(Three) with { UnlistedMembers = ["infra3"] }, Stale,
+            FreshnessRule.UnlistedMembersRefusal, Facts(Three) with { UnlistedMembers = new[] { "infra3" } }, Stale,
             AllBut(Auxiliary, Stop, Migrate));
         AssertRefuses(FreshnessRule.UnlistedMembersRefusal, With(moved, Empty(Three, 1)), Stale, AllBut(Auxiliary, Stop, Migrate));
         AssertAllows(FreshnessRule.UnlistedMembersRefusal, moved);
@@ -494,8 +494,8 @@ public sealed partial class SafetyRulesTests
         Assert.Equal("RestoreUnfinished", Refusal(Facts(Three, Marked(Host(Three, 0, clusterId: 0xB))), Install));
         Assert.Equal(Stale, Refusal(Facts(Three, Host(Three, 0, clusterId: 0xB)), Install));
         Assert.Equal("HostBelongsToOtherCluster", Refusal(With(Healthy(), node, Foreign(2)), Install));
-        Assert.Equal("KubeletBelongsToCluster", Refusal(With(wiped, node) with { UnlistedMembers = ["infra3"] }, Install));
-        Assert.Equal(Stale, Refusal(wiped with { UnlistedMembers = ["infra3"] }, Install));
+        Assert.Equal("KubeletBelongsToCluster", Refusal(With(wiped, node) with { UnlistedMembers = new[] { "infra3" } }, Install));
+        Assert.Equal(Stale, Refusal(wiped with { UnlistedMembers = new[] { "infra3" } }, Install));
         Assert.Equal(BootstrapRefused, Refusal(With(wiped, Recording(Host(Three, 0), OperationKind.Upgrade)), Install));
         Assert.Equal(Unfinished, Refusal(WithEntry(learner, 1, e => e with { Name = "b" }), Install));
         Assert.Equal(Stale, Refusal(WithEntry(With(Healthy(), Empty(Three, 2)), 1, e => e with { Name = "b" }), Install));

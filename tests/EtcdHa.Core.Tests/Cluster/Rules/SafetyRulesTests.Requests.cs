@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Cluster.Rules.ClusterOperation;
 
 namespace EtcdHa.Core.Tests.Cluster.Rules;
@@ -494,7 +495,7 @@ public sealed partial class SafetyRulesTests
     [InlineData("NNN damage-noted:2 uninstalled:2", true)]
     [InlineData("NNN damage-noted:2 uninstalled:2 restored:2", false)]
     public void Data_is_damaged_if_the_log_shows_it_or_a_restore_has_noted_it_and_not_yet_replaced_it(string state, bool expected)
-        => Assert.Equal(expected, State(state).IsDamaged(Three.Members[2]));
+        => Assert.Equal(expected, new StatusFacts(State(state)).IsDamaged(Three.Members[2]));
 
     private static void AssertOutcome(string? expected, string state, Func<ClusterFacts, ChangeRequest> create)
     {

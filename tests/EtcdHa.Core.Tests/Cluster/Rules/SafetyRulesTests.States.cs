@@ -31,7 +31,7 @@ public sealed partial class SafetyRulesTests
         };
         ClusterFacts facts = Facts(topology, [.. topology.Members.Select((_, i) => HostOf(topology, i, letters[i]))]) with
         {
-            Comparison = [.. entries.Select(entry => ConsistentRow(topology, entry))],
+            Comparison = entries.Select(entry => ConsistentRow(topology, entry)).ToList(),
             UidKeys = topology.Members.Where((_, i) => letters[i] == 'S').ToDictionary(m => m, _ => new UidKey(OwnUid, 30)),
         };
         foreach (string word in words.Skip(1))
@@ -50,14 +50,15 @@ public sealed partial class SafetyRulesTests
         "no-leader" => (facts, view with { Leader = null }),
         "other-cluster" => (facts, view with { Quorum = view.Quorum with { ClusterId = "b" } }),
         "first-build" => (facts with { Topology = facts.Topology with { ClusterId = null, ClusterUid = null } }, view),
-        "hosts-skipped" => (facts with { Parts = FactParts.Quorum, Hosts = [] }, view),
+        "hosts-skipped" => (facts with { AreHostsSkipped = true, Hosts = [] }, view),
         "no-ca" => (facts with { Staged = facts.Staged with { Ca = null } }, view),
         "staged-key" => (facts with { Staged = facts.Staged with { HasCaKey = true } }, view),
         "rotating" => (facts with { Staged = facts.Staged with { IsRotatingCa = true } }, view),
         "lost" => (facts with { Staged = facts.Staged with { Record = new ClusterRecord(new("c"), OwnUid, 90) } }, view),
         "no-client" => (facts with { EtcdFailure = new EtcdCertificateException(EtcdError.ClientCertificateMissing, "client.crt") }, view),
         "no-majority"
-            => (facts with { Comparison = [.. facts.Comparison.Select(row => row with { State = EtcdDataState.NoMajority })] }, view),
+            => (facts with { Comparison = facts.Data.Compared.Select(row => row with { State = EtcdDataState.NoMajority }).ToList() },
+                view),
         _ => throw new ArgumentOutOfRangeException(nameof(condition), condition, null),
     };
 
@@ -80,7 +81,7 @@ public sealed partial class SafetyRulesTests
             "never-joined" => (facts, WithChanged(m => m with { LacksClientUrl = true })),
             "unstarted" => (facts, WithChanged(m => m with { Name = m.Id! })),
             "twin" => (facts, WithChanged(m => m with { Member = facts.Topology.Members[^1] })),
-            "differs" => (facts with { Comparison = [.. facts.Comparison.Select(Differing)] }, view),
+            "differs" => (facts with { Comparison = facts.Data.Compared.Select(Differing).ToList() }, view),
             "ca-key" => (facts with { Topology = facts.Topology with { CaKeyHost = name } }, view),
             "unreachable" => (facts with { Hosts = [.. facts.Hosts.Where(h => h.Member.Name != name)] }, view),
             _ => (With(facts, OfHost(facts.Topology, facts.HostOf(facts.Topology.Members[index])!, condition, index)), view),

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Tests.Cluster.Rules;
 using static EtcdHa.Core.Tests.Cluster.Rules.LiveCluster;
 

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host.ControlPlane;

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Features.ControlPlane;
 
 namespace EtcdHa.Core.Tests.Features.ControlPlane;

@@ -1,5 +1,4 @@
 using System.Text;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Tests.Host;

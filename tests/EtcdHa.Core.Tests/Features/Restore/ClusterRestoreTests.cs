@@ -37,7 +37,7 @@ public sealed class ClusterRestoreTests
             RestoreRequest request = new(cluster.Topology.Members) { ClusterName = $"{cluster.Topology}", Survivor = "infra0" };
             using var restore = new ClusterRestore(context, request, quorumGuard);
             RestoreState shown = await restore.ObserveAsync(Token);
-            await restore.Checks.RequireQuorumLostAsync(shown, Token);
+            await restore.Checks.RequireQuorumLostAsync(shown, planned: null, Token);
             foreach (int member in away)
             {
                 Directory.Move(cluster[member]["/var/lib/away"], cluster[member]["/var/lib/etcd/member/wal"]);

@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Restore;
 
 namespace EtcdHa.Core.Tests.Features.Restore;

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host.BackupTimer;
@@ -199,14 +198,14 @@ public sealed class MemberRemoverTests
     private async Task<EtcdMemberRemoval> RemoveAsync(TestHost host, TimeSpan? wait = null)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
-        HostFacts state = await MemberRemover.InspectAsync(host.Session, _topology, Member, token);
+        RemovableHost state = await MemberRemover.InspectAsync(host.Session, _topology, Member, token);
         return await MemberRemover.RemoveAsync(host.Session, _topology, state, wait ?? Wait, OperationLog.Silent, token);
     }
 
     private async Task StopAsync(TestHost host, EtcdTopology topology, TimeSpan wait, bool isIdle)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
-        HostFacts state = await MemberRemover.InspectAsync(host.Session, topology, Member, token);
+        RemovableHost state = await MemberRemover.InspectAsync(host.Session, topology, Member, token);
         await MemberRemover.StopAsync(host.Session, topology, state, wait, OperationLog.Silent, token, isIdle: isIdle);
     }
 

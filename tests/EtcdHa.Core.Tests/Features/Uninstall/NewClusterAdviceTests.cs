@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Status.Diagnosis;
 
@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Tests.Features.Uninstall;
 public sealed class NewClusterAdviceTests
 {
     private static readonly ModelHost Wiped = new(Role.Voter, Data.Empty, Pod.Exited);
-    private static readonly ClusterFacts Lost = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
+    private static readonly StatusFacts Lost = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
 
     [Fact]
     public void After_an_uninstallation_the_refusal_has_the_commands_for_a_new_cluster_and_no_restore()
@@ -23,8 +23,8 @@ public sealed class NewClusterAdviceTests
     [Fact]
     public void After_a_loss_or_a_partial_uninstallation_the_refusal_has_no_command_for_a_new_cluster()
     {
-        HostFacts[] uninstalled = [.. Lost.Hosts.Select(Uninstalled)];
-        IEnumerable<HostFacts>[] cases =
+        ExaminedHost[] uninstalled = [.. Lost.Hosts.Select(Uninstalled)];
+        IEnumerable<ExaminedHost>[] cases =
         [
             Lost.Hosts,
             uninstalled.Select(host => host with { OtherDatabases = [] }),
@@ -35,14 +35,14 @@ public sealed class NewClusterAdviceTests
         Assert.All(cases, hosts => Assert.DoesNotContain("-ForgetIdentity", AdviceFor(hosts), StringComparison.Ordinal));
     }
 
-    private static HostFacts Uninstalled(HostFacts host) => host with
+    private static ExaminedHost Uninstalled(ExaminedHost host) => host with
     {
         Etcd = host.Etcd with { Manifest = null },
         Records = [],
         OtherDatabases = [new("/var/lib/etcd.20270108T120000Z/member/snap/db")],
     };
 
-    private static string AdviceFor(IEnumerable<HostFacts> hosts)
+    private static string AdviceFor(IEnumerable<ExaminedHost> hosts)
     {
         EtcdClusterException error = new(EtcdError.BootstrapRefused, "1", "infra0", "staging");
         ErrorAdvice.Add(error, ClusterStatus.Of(Lost with { Hosts = [.. hosts] }));

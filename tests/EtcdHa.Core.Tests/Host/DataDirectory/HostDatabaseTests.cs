@@ -42,7 +42,7 @@ public sealed class HostDatabaseTests
         await using TestHost host = await TestHost.CreateAsync();
         await using ClusterHosts hosts = Place(host, bytes);
 
-        DatabaseSummary summary = await HostDatabase.SummaryAsync(hosts, Member, Database, Token);
+        DatabaseSummary summary = (await HostDatabase.SummaryAsync(hosts, Member, Database, Token))!;
 
         EtcdSnapshot full = SnapshotReader.Read(new MemoryStream(bytes), "", Token);
         Assert.Equal((DataPosition.Of(full), full.DatabaseSize), (summary.Position, summary.Size));
@@ -69,7 +69,7 @@ public sealed class HostDatabaseTests
         await using TestHost host = await TestHost.CreateAsync();
         await using ClusterHosts hosts = Place(host, bytes);
 
-        DatabaseSummary summary = await HostDatabase.SummaryAsync(hosts, Member, Database, Token);
+        DatabaseSummary summary = (await HostDatabase.SummaryAsync(hosts, Member, Database, Token))!;
 
         Assert.Equal((null, 1), (summary.Position, summary.Members?.Removed.Count));
         Assert.NotNull(await HostDatabase.DamageAsync(hosts, Member, Database, Token));

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Causes;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Host.Logs;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Tests.Status.Diagnosis.KubernetesCases;
 using static EtcdHa.EtcdFindingId;
 
@@ -27,11 +27,11 @@ internal static class ApiServerCases
         ["api-server-missing-image"] = ImageNotPulled,
     };
 
-    public static IReadOnlyDictionary<string, Func<ClusterFacts>> All { get; } = new Dictionary<string, Func<ClusterFacts>>
+    public static IReadOnlyDictionary<string, Func<StatusFacts>> All { get; } = new Dictionary<string, Func<StatusFacts>>
     {
         ["api server: etcd has just returned"] = () => AfterEtcd(30, Of(ApiServerPod.Unknown with { Uptime = TimeSpan.FromDays(1) })),
         ["api server: it exited before etcd returned"] = () => AfterEtcd(150, Of(Exited(200, 180))),
-    }.Concat(Recorded.Keys.ToDictionary(NameOf, name => (Func<ClusterFacts>)(() => Of(Replay(name))))).ToDictionary();
+    }.Concat(Recorded.Keys.ToDictionary(NameOf, name => (Func<StatusFacts>)(() => Of(Replay(name))))).ToDictionary();
 
     public static ApiServerPod Replay(string recording) => RecordedAnswers.Load(recording).ReplayApiServer();
 
@@ -40,7 +40,7 @@ internal static class ApiServerCases
         LastRun = new(TimeSpan.FromSeconds(startedSecondsAgo), TimeSpan.FromSeconds(endedSecondsAgo), "Error creating leases"),
     };
 
-    public static ClusterFacts Of(ApiServerPod pod, bool isForbidden = false)
+    public static StatusFacts Of(ApiServerPod pod, bool isForbidden = false)
     {
         if (pod.Uptime is null)
         {
@@ -51,8 +51,9 @@ internal static class ApiServerCases
         return With(Idle, KubernetesCases.Host(Running, Down with { Pod = pod, Problem = problem, IsForbidden = isForbidden }));
     }
 
-    public static ClusterFacts AfterEtcd(int secondsAgo, ClusterFacts facts) => FactEdits.WithHosts(
-        facts, host => host with { RecentLog = new([new(LogEventKind.Ready, TimeSpan.FromSeconds(secondsAgo))], TimeSpan.FromDays(1)) });
+    public static StatusFacts AfterEtcd(int secondsAgo, StatusFacts facts) => FactEdits.WithHosts(
+        facts,
+        host => host with { RecentLog = new RecentLog([new(LogEventKind.Ready, TimeSpan.FromSeconds(secondsAgo))], TimeSpan.FromDays(1)) });
 
     private static string NameOf(string recording) => "api server: " + recording["api-server-".Length..].Replace('-', ' ');
 }

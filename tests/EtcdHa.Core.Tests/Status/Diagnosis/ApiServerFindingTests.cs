@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Causes;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using static EtcdHa.Core.Tests.Status.Diagnosis.ApiServerCases;
 using static EtcdHa.EtcdFindingId;
@@ -89,7 +89,7 @@ public sealed class ApiServerFindingTests
     [Fact]
     public void The_return_of_a_member_that_the_API_server_does_not_use_is_no_recovery()
     {
-        ClusterFacts facts = Of(Up(ApiServerPod.Unknown, 9000));
+        StatusFacts facts = Of(Up(ApiServerPod.Unknown, 9000));
 
         Assert.False(StartsWithWaiting(ProblemsOf(FactEdits.WithLastHost(facts, _ => AfterEtcd(10, facts).Hosts[^1]))));
     }
@@ -120,7 +120,7 @@ public sealed class ApiServerFindingTests
     public void A_fault_of_a_host_with_a_member_and_an_API_server_is_reported_once()
     {
         ApiServerPod pod = Replay("api-server-stopped-runtime");
-        ClusterFacts facts = Of(pod);
+        StatusFacts facts = Of(pod);
         EtcdMember member = facts.Topology.Members[0];
         PodFault fault = pod.Faults[0];
         facts = facts with
@@ -134,7 +134,7 @@ public sealed class ApiServerFindingTests
 
     private static ApiServerPod Up(ApiServerPod pod, int? seconds) => pod with { Uptime = seconds * TimeSpan.FromSeconds(1) };
 
-    private static EtcdFinding[] ProblemsOf(ClusterFacts facts)
+    private static EtcdFinding[] ProblemsOf(StatusFacts facts)
         => [.. ClusterDiagnosis.Diagnose(facts).Where(finding => finding.IsProblem)];
 
     private static bool StartsWithWaiting(EtcdFinding[] problems)

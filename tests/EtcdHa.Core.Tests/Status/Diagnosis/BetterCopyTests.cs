@@ -1,9 +1,9 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Tests.Status.Diagnosis;
 public sealed class BetterCopyTests
 {
     private static readonly ModelHost Wiped = new(Role.Voter, Data.Empty, Pod.Exited);
-    private static readonly ClusterFacts AllWiped = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
+    private static readonly StatusFacts AllWiped = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
     private static readonly EtcdTopology Topology = AllWiped.Topology;
     private static readonly Timeline Own = new(AllWiped.ClusterId!);
 
@@ -26,7 +26,7 @@ public sealed class BetterCopyTests
             Uid = ModelFacts.Uid,
             HasUidKey = true,
         };
-        ClusterFacts facts = FactEdits.WithLastHost(AllWiped, host => host with { Backups = [scheduled] }) with
+        StatusFacts facts = FactEdits.WithLastHost(AllWiped, host => host with { Backups = [scheduled] }) with
         {
             Snapshots = [new(withoutKey, saved.Backup! with { Snapshot = withoutKey })],
         };
@@ -39,7 +39,7 @@ public sealed class BetterCopyTests
     {
         Timeline kept = Own.Next(Own.ClusterId, 1, TimelineOrigin.Kept, 900);
         Dictionary<string, VerifiedDatabase> damaged = new() { [HostDatabase.PathOf(Topology)] = new("a page is lost") { Revision = 50 } };
-        ClusterFacts facts = FactEdits.WithLastHost(
+        StatusFacts facts = FactEdits.WithLastHost(
             ModelFacts.Of(new([Wiped, Wiped, ModelHost.Healthy])),
             host => host with { Records = [new(kept, ModelFacts.Uid, 50)], Verified = damaged });
         facts = facts with { Snapshots = [ModelFacts.Backup(Topology, Own, "/prod/before.db", 900)] };
@@ -52,7 +52,7 @@ public sealed class BetterCopyTests
     {
         var undone = Timeline.Parse("a1,b2:restore:4", "b2");
         var current = Timeline.Parse($"{undone},{Own}:restore:a1:7", Own.ClusterId);
-        ClusterFacts facts = FactEdits.WithHosts(AllWiped, host => host with { Records = [new(current, ModelFacts.Uid, 2000)] }) with
+        StatusFacts facts = FactEdits.WithHosts(AllWiped, host => host with { Records = [new(current, ModelFacts.Uid, 2000)] }) with
         {
             Snapshots =
                 [ModelFacts.Backup(Topology, undone, "/prod/undone.db", 1000), ModelFacts.Backup(Topology, new("a1"), "/prod/kept.db", 7)],
@@ -67,9 +67,9 @@ public sealed class BetterCopyTests
     public void A_wiped_member_that_has_rejoined_without_data_does_not_outrank_the_backup_from_before_the_last_restore()
     {
         var current = Timeline.Parse($"a1,{Own}:restore:a1:3", Own.ClusterId);
-        ClusterFacts facts = FactEdits.WithLastHost(
+        StatusFacts facts = FactEdits.WithLastHost(
             ModelFacts.Of(new([Wiped, Wiped, ModelHost.Healthy with { Pod = Pod.Exited }])),
-            host => host with { Position = new(Revision: 0, Index: 40, Term: 2), HasUidKey = null });
+            host => host with { Database = host.Summary with { Position = new(Revision: 0, Index: 40, Term: 2) }, HasUidKey = null });
         facts = FactEdits.WithHosts(facts, host => host with { Records = [new(current, ModelFacts.Uid, 2000)] }) with
         {
             Snapshots = [ModelFacts.Backup(Topology, new("a1"), "/prod/backup.db", 3)],
@@ -83,7 +83,7 @@ public sealed class BetterCopyTests
     public void The_plan_of_a_restore_names_a_copy_with_a_higher_revision_from_after_a_break()
     {
         Timeline emptied = Own.Next(Own.ClusterId, 1, TimelineOrigin.Break, 90);
-        ClusterFacts facts = AllWiped with
+        StatusFacts facts = AllWiped with
         {
             Snapshots =
                 [ModelFacts.Backup(Topology, Own, "/prod/before.db", 90), ModelFacts.Backup(Topology, emptied, "/prod/after.db", 500)],

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
@@ -6,7 +5,7 @@ using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Records;
-using EtcdHa.Core.Tests.Status;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Tests.Status.Diagnosis.FactEdits;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
@@ -33,7 +32,7 @@ internal static class Casebook
     private static readonly ModelHost EmptyWithoutDisk = Up with { Trouble = Trouble.Unmounted };
     private static readonly ModelHost DownWithoutDisk = Exited with { Trouble = Trouble.Unmounted };
 
-    public static IReadOnlyDictionary<string, Func<ClusterFacts>> Cases { get; } = new Dictionary<string, Func<ClusterFacts>>
+    public static IReadOnlyDictionary<string, Func<StatusFacts>> Cases { get; } = new Dictionary<string, Func<StatusFacts>>
     {
         ["healthy: three members"] = () => Healthy,
         ["healthy: single node"] = () => Stacked(Up),
@@ -81,7 +80,10 @@ internal static class Casebook
         ["quorum: a failed join has left a second voter"] = () => Stacked(Exited).WithHosts(host => host with
         {
             Etcd = host.Etcd with { Own = Healthy.Hosts[0].Etcd.Own },
-            StoredMembers = new([Healthy.Snapshots[0].Content.Members[0], new("2", "") { PeerUrls = ["https://10.0.0.7:2380"] }], []),
+            Database = host.Summary with
+            {
+                Members = new([Healthy.Snapshots[0].Content.Members[0], new("2", "") { PeerUrls = ["https://10.0.0.7:2380"] }], []),
+            },
         }),
         ["quorum: only a reinstalled host has a client key"]
             = () => WithoutTrustedKey(External(Up with { Data = Data.Foreign }, Dead, Dead)),
@@ -120,13 +122,13 @@ internal static class Casebook
                 ? host
                 : host with { Etcd = host.Etcd with { MissingMount = new("/var/lib/etcd", "/etc/fstab") } }),
         ["disk: two mounted disks have older data"] = ()
-            => WithFirstHost(External(Up, Stopped, Stopped), h => h with { Position = new(260, 9, 2) }),
+            => WithFirstHost(External(Up, Stopped, Stopped), h => h.WithPosition(new(260, 9, 2))),
         ["disk: not mounted since before the import"] = ()
             => Bare(External(EmptyWithoutDisk, EmptyWithoutDisk, Empty)) with { Snapshots = [] },
         ["disk: the last survivor has rejoined without it"] = () => External(Up, Dead, Dead)
             .WithHosts(host => host with { HasUidKey = true, Etcd = host.Etcd with { MissingMount = new("/var/lib/etcd", "/etc/fstab") } }),
         ["disk: the mounted data lists more members"] = () => Stacked(Stopped).WithHosts(
-            host => host with { StoredMembers = new(Healthy.Snapshots[0].Content.Members, []) }),
+            host => host.WithMembers(new(Healthy.Snapshots[0].Content.Members, []))),
 
         ["data: all members have started empty"] = () => External(Empty, Empty, Empty),
         ["data: two members have started empty"] = () => External(Empty, Empty, Exited),
@@ -151,7 +153,7 @@ internal static class Casebook
         ["data: the database is nearly full"] = () => WithHealth(Healthy, row => row with { DbSize = 900 << 20, DbSizeQuota = 1 << 30 }),
 
         ["copies: the survivor is older than the backup"] = ()
-            => External(Up, Dead, Dead).WithHosts(h => h with { Position = new(18, 30, 2) }),
+            => External(Up, Dead, Dead).WithHosts(h => h.WithPosition(new(18, 30, 2))),
         ["copies: the survivor has not run since a crash"] = () => Stacked(Exited, Dead, Dead)
             .WithHosts(h => h with { Etcd = h.Etcd with { IsKubeletRunning = false } }),
         ["copies: a backup of a rehearsal"] = () => WithFork(Healthy),
@@ -191,7 +193,7 @@ internal static class Casebook
             host => host with { Etcd = WithManifest(host.Etcd, "--data-dir=/var/lib/etcd", "--data-dir=/restored") }),
         ["import: the data of services was not inspected"] = () => Assumed(Service(External(Blank, Blank, Blank))),
         ["import: kubeadm init on an etcd host"] = () => WithFirstHost(
-            Healthy with { Kubernetes = new(HasData: true, ["10.0.0.6"], []) },
+            Healthy with { Kubernetes = new KubernetesUse(HasData: true, ["10.0.0.6"], []) },
             host => host with { HasApiServer = true, OverridingDropIn = "/etc/systemd/system/kubelet.service.d/20-etcd.conf" }),
         ["healthy: an outdated kubeadm file"] = () => WithFirstHost(Healthy, host => host with
         {
@@ -224,11 +226,11 @@ internal static class Casebook
     }.Concat(KubernetesCases.All).Concat(ApiServerCases.All).Concat(SalvageCases.All).Concat(CauseCases.All).Concat(HazardCases.All)
         .Concat(NameCases.All).ToDictionary();
 
-    public static ClusterFacts External(params ModelHost[] hosts) => ModelFacts.Of(new(hosts));
+    public static StatusFacts External(params ModelHost[] hosts) => ModelFacts.Of(new(hosts));
 
-    public static ClusterFacts Stacked(params ModelHost[] hosts) => ModelFacts.Of(new ModelCluster(hosts).Stacked());
+    public static StatusFacts Stacked(params ModelHost[] hosts) => ModelFacts.Of(new ModelCluster(hosts).Stacked());
 
-    public static ClusterFacts Assumed(ClusterFacts facts)
+    public static StatusFacts Assumed(StatusFacts facts)
     {
         EtcdTopology topology = facts.Topology with { Members = [.. facts.Topology.Members.Select(Mark)] };
         EtcdQuorum quorum = facts.Quorum with
@@ -242,18 +244,18 @@ internal static class Casebook
         static EtcdMember Mark(EtcdMember member) => member with { UnknownSettings = "its manifest was unusable" };
     }
 
-    public static ClusterFacts Service(ClusterFacts facts)
+    public static StatusFacts Service(StatusFacts facts)
         => facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd } };
 
-    private static ClusterFacts Guessed(ClusterFacts facts) => facts with { Topology = facts.Topology with { MemberListGuessed = true } };
+    private static StatusFacts Guessed(StatusFacts facts) => facts with { Topology = facts.Topology with { MemberListGuessed = true } };
 
-    private static ClusterFacts New(ClusterFacts facts) => facts.WithHosts(host => host with { Records = [] }) with
+    private static StatusFacts New(StatusFacts facts) => facts.WithHosts(host => host with { Records = [] }) with
     {
         Topology = facts.Topology with { ClusterId = null, ClusterUid = null },
     };
 
     // EtcdHa has never changed this cluster, and the operator has only a snapshot from etcdctl.
-    private static ClusterFacts Bare(ClusterFacts facts) => facts.WithHosts(host => host with { Records = [] }) with
+    private static StatusFacts Bare(StatusFacts facts) => facts.WithHosts(host => host with { Records = [] }) with
     {
         Backups = [],
         BackupFolder = "/prod/backups",
@@ -269,15 +271,15 @@ internal static class Casebook
         ],
     };
 
-    public static ClusterFacts Logging(ClusterFacts facts, string error)
+    public static StatusFacts Logging(StatusFacts facts, string error)
         => WithFirstHost(facts, host => host with { Log = error }) with
         {
             Causes = new([], [new(facts.Topology.Members[0], ["a full disk"], error)]),
         };
 
-    private static ClusterFacts Unreadable(ClusterFacts facts, string mountPoint) => WithFirstHost(facts, host => host with
+    private static StatusFacts Unreadable(StatusFacts facts, string mountPoint) => WithFirstHost(facts, host => host with
     {
-        Position = null,
+        Database = host.Summary with { Position = null },
         Etcd = host.Etcd with
         {
             DataIds = null,
@@ -286,42 +288,42 @@ internal static class Casebook
         },
     });
 
-    public static ClusterFacts WithFirstHost(ClusterFacts facts, Func<HostFacts, HostFacts> change)
+    public static StatusFacts WithFirstHost(StatusFacts facts, Func<ExaminedHost, ExaminedHost> change)
         => facts.WithHosts(host => host == facts.Hosts[0] ? change(host) : host);
 
-    private static ClusterFacts RestoredByHand() => ModelFacts.Of(
+    private static StatusFacts RestoredByHand() => ModelFacts.Of(
         new ModelCluster([Up, Up, Up], Workstation: Workstation.OldClusterId).Stacked(),
         host => host with { Etcd = host.Etcd with { DataIds = new(1, host.Etcd.DataIds!.Value.ClusterId) } });
 
-    private static ClusterFacts MovedAside()
+    private static StatusFacts MovedAside()
     {
         const string Database = "/var/lib/etcd.bak/member/snap/db";
-        ClusterFacts facts = Stacked(Blank) with { UnusableFiles = [new("/prod/cut.db", "the file is truncated", IsDamaged: true)] };
+        StatusFacts facts = Stacked(Blank) with { UnusableFiles = [new("/prod/cut.db", "the file is truncated", IsDamaged: true)] };
         EtcdSnapshot outline = ModelFacts.Snapshot(facts.Topology, Database, 200);
         return facts.WithHosts(h => h with { OtherDatabases = [new(Database) { Content = outline, ClusterId = facts.ClusterId }] });
     }
 
-    private static Timeline ForkOf(ClusterFacts facts) => facts.History.Current!.Next("f0", 0, TimelineOrigin.Fork, 50);
+    private static Timeline ForkOf(StatusFacts facts) => facts.History.Current!.Next("f0", 0, TimelineOrigin.Fork, 50);
 
-    private static ClusterFacts WithFork(ClusterFacts facts) => facts with
+    private static StatusFacts WithFork(StatusFacts facts) => facts with
     {
         Snapshots = [.. facts.Snapshots, ModelFacts.Backup(facts.Topology, ForkOf(facts), "/prod/later.db", 1_000_000_080)],
     };
 
-    private static ClusterFacts BesideRestored(ClusterFacts facts) => WithLastHost(facts, host => host with
+    private static StatusFacts BesideRestored(StatusFacts facts) => WithLastHost(facts, host => host with
     {
         Etcd = host.Etcd with { DataIds = new(9, 0xf0), Data = new(EtcdDataOwner.AnotherCluster, "the data has another cluster ID") },
-        Position = new(1_000_000_080, 40, 2),
+        Database = host.Summary with { Position = new(1_000_000_080, 40, 2) },
         Records = [.. host.Records, new(ForkOf(facts), ModelFacts.Uid, 1_000_000_051)],
     });
 
-    private static ClusterFacts WithoutTrustedKey(ClusterFacts facts)
+    private static StatusFacts WithoutTrustedKey(StatusFacts facts)
     {
         var error = new EtcdCertificateException(EtcdError.ClientCertificateUntrusted, "the CA in the staging folder");
         return facts.With(ClusterView.NotQueried(facts.Topology, error.Message)) with { EtcdFailure = error };
     }
 
-    private static ClusterFacts WithStranger(string? name)
+    private static StatusFacts WithStranger(string? name)
     {
         EtcdQuorumMember stranger =
             Healthy.Quorum.Members[2] with { Name = name ?? "9", Id = "9", Member = null, PeerUrls = ["https://10.0.0.9:2380"] };
@@ -333,7 +335,7 @@ internal static class Casebook
         return Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Members = [.. Healthy.Quorum.Members, stranger] } });
     }
 
-    private static ClusterFacts WithPeerUrl(ClusterFacts facts, string urls, bool? listedLeads, bool? ownLeads)
+    private static StatusFacts WithPeerUrl(StatusFacts facts, string urls, bool? listedLeads, bool? ownLeads)
     {
         EtcdQuorumMember[] members = [facts.Quorum.Members[0] with { PeerUrls = urls.Split(',') }, .. facts.Quorum.Members.Skip(1)];
         return facts.With(facts.View with { Quorum = facts.Quorum with { Members = members } }) with
@@ -342,14 +344,14 @@ internal static class Casebook
         };
     }
 
-    private static HostFacts ListeningOnLoopback(HostFacts host)
+    private static ExaminedHost ListeningOnLoopback(ExaminedHost host)
     {
         EtcdProcess etcd = host.Etcd.Own[0];
         etcd = etcd with { Settings = EtcdCommandLine.Read(["--listen-peer-urls=https://127.0.0.1:2380"], [], []) };
         return host with { Etcd = host.Etcd with { Own = [etcd] } };
     }
 
-    private static ClusterFacts Locked() => Healthy.WithHosts(host => host with
+    private static StatusFacts Locked() => Healthy.WithHosts(host => host with
     {
         LockHolder = new()
         {
@@ -364,22 +366,22 @@ internal static class Casebook
         },
     });
 
-    private static ClusterFacts ExpiredWithoutCaKey()
+    private static StatusFacts ExpiredWithoutCaKey()
     {
-        ClusterFacts facts = WithoutAnswers(row => row with { HasHandshakeTimedOut = true, HasTimedOut = true });
+        StatusFacts facts = WithoutAnswers(row => row with { HasHandshakeTimedOut = true, HasTimedOut = true });
         EtcdQuorumMember[] silent = [.. facts.Quorum.Members.Select(m => m with { Reason = "no answer within 10 s (TLS handshake)" })];
         facts = facts.With(facts.View with { Quorum = facts.Quorum with { Members = silent } });
         facts = facts with { Now = ModelFacts.Now.AddDays(400), Staged = facts.Staged with { HasCaKey = false } };
         return WithHosts(facts, host => host with { AppliedSettings = AppliedSettings.None, IsAwaitingFirstQuorum = true });
     }
 
-    private static ClusterFacts BadNetwork()
+    private static StatusFacts BadNetwork()
         => WithHealth(Healthy, row => row.MemberId == "3" ? row with { RaftIndex = 10, RaftTerm = 2 } : row with { RaftIndex = 9000 }) with
         {
             Links = [new(Healthy.Topology.Members[1], Healthy.Topology.Members[2], IsConnected: false)],
         };
 
-    private static ClusterFacts Edited() => WithLastHost(
+    private static StatusFacts Edited() => WithLastHost(
         DetailedFacts.Healthy() with { Drift = DetailedFacts.Plan(Healthy, DetailedFacts.Step(Healthy, 2)) },
         host => host with
         {
@@ -388,15 +390,15 @@ internal static class Casebook
             FileChecks = [DetailedFacts.File(Healthy, host, "/etc/kubernetes/pki/etcd/peer.key", "the mode is 0644, not 0600")],
         });
 
-    private static ClusterFacts WithBackupScript(int revision, EtcdBackupCopySettings? copy = null)
+    private static StatusFacts WithBackupScript(int revision, EtcdBackupCopySettings? copy = null)
     {
         EtcdBackupScheduleSettings schedule = new() { Copy = copy };
         BackupTimerState timer = new(IsEnabled: true, HasFailed: false, null, []) { Settings = schedule, ScriptRevision = revision };
-        ClusterFacts facts = Healthy with { Topology = Healthy.Topology with { BackupSchedule = schedule } };
+        StatusFacts facts = Healthy with { Topology = Healthy.Topology with { BackupSchedule = schedule } };
         return facts.WithHosts(h => h with { BackupTimer = timer, AppliedSettings = h.AppliedSettings with { Schedule = schedule } });
     }
 
-    private static ClusterFacts FailingBackups()
+    private static StatusFacts FailingBackups()
     {
         EtcdBackup backup = DetailedFacts.Backup(Healthy, 1);
         return Healthy with

@@ -1,5 +1,6 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
 
@@ -17,7 +18,7 @@ public sealed class CasebookGuardTests
     public void The_verdicts_in(string name)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The cases have Unix paths.");
-        ClusterFacts facts = Casebook.Cases[name]();
+        StatusFacts facts = Casebook.Cases[name]();
 
         Outcome[] outcomes = [.. GuardProbes.For(facts).SelectMany(probe => Outcomes(facts, probe))];
 
@@ -39,17 +40,17 @@ public sealed class CasebookGuardTests
     }
 
     // The only place that gives a case's facts to a guard.
-    private static string Verdict(ClusterFacts facts, ChangeRequest request)
+    private static string Verdict(StatusFacts facts, ChangeRequest request)
     {
         if (request.Refusal(facts) is { } refusal)
         {
             return refusal.Id.ToString();
         }
 
-        return request.WhyNotReady(facts) is null ? "allowed" : "not ready";
+        return StepCheck.WhyNotReady(facts, request) is null ? "allowed" : "not ready";
     }
 
-    private static List<Outcome> Outcomes(ClusterFacts facts, GuardProbe probe)
+    private static List<Outcome> Outcomes(StatusFacts facts, GuardProbe probe)
     {
         Outcome plain = new(probe.Name, probe.Subject, Verdict(facts, probe.Request));
         List<Outcome> outcomes = [plain, .. probe.Switches.Select(one => With(one)).Where(outcome => outcome.Verdict != plain.Verdict)];

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Status.Views;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
@@ -71,7 +70,7 @@ public sealed class CasebookTextTests
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The approved statuses have Unix paths.");
 
-        Wording.Approve(string.Join('\n', Lines(ClusterStatus.Of(Casebook.Cases[name]() with { Parts = FactParts.Detailed }))));
+        Wording.Approve(string.Join('\n', Lines(ClusterStatus.Of(Casebook.Cases[name]() with { IsDetailed = true }))));
     }
 
     [Fact]

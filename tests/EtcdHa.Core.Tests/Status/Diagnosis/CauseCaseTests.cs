@@ -1,7 +1,6 @@
 using EtcdHa.Core.Cluster.Causes;
-using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
-using EtcdHa.Core.Tests.Status;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
 
@@ -25,7 +24,7 @@ public sealed class CauseCaseTests
     [Fact]
     public void A_running_member_whose_new_address_is_unknown_is_not_taken_for_one_that_has_moved()
     {
-        ClusterFacts facts = CauseCases.All["cause: missing address"]();
+        StatusFacts facts = CauseCases.All["cause: missing address"]();
         facts = facts with { Causes = facts.Causes with { Causes = [.. facts.Causes.Causes.Select(c => c with { NewAddress = null })] } };
         facts = FactEdits.WithLastHost(
             facts, host => host with { Etcd = FactEdits.WithManifest(host.Etcd, "--listen-peer-urls=", "--listen-metrics-urls=") });
@@ -41,7 +40,8 @@ public sealed class CauseCaseTests
     {
         CauseCase one = CaseOf("image-older-than-the-data");
 
-        FoundCauses found = RecordedAnswers.Load(one.Recording).Replay(one.Cluster().WithHosts(host => host with { DataMinor = null }));
+        FoundCauses found = RecordedAnswers.Load(one.Recording)
+            .Replay(one.Cluster().WithHosts(host => host with { Database = host.Summary with { Minor = null } }));
 
         Wording.Mentions(Assert.Single(found.Causes).Remedy, "3.5", "kubeadm");
     }

@@ -1,7 +1,7 @@
 using EtcdHa.Core.Cluster.Causes;
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Host.Etcd;
-using EtcdHa.Core.Tests.Status;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Tests.Status.Diagnosis.Casebook;
 using static EtcdHa.Core.Tests.Status.Diagnosis.FactEdits;
 using static EtcdHa.EtcdFindingId;
@@ -42,51 +42,51 @@ internal static class CauseCases
         new("joining node listens on the first node's address", ManifestInvalid, Joining),
     ];
 
-    public static IReadOnlyDictionary<string, Func<ClusterFacts>> All { get; } = new Dictionary<string, Func<ClusterFacts>>
+    public static IReadOnlyDictionary<string, Func<StatusFacts>> All { get; } = new Dictionary<string, Func<StatusFacts>>
     {
         ["cause: a second manifest"] = ()
             => WithLastHost(
                 OneDown(), host
                     => host with { OtherEtcdManifests = [new("/etc/kubernetes/manifests/etcd.yaml.bak", host.Etcd.Manifest!)] }),
-    }.Concat(Recorded.ToDictionary(one => $"cause: {one.Name}", one => (Func<ClusterFacts>)(() => Replay(one)))).ToDictionary();
+    }.Concat(Recorded.ToDictionary(one => $"cause: {one.Name}", one => (Func<StatusFacts>)(() => Replay(one)))).ToDictionary();
 
-    private static ClusterFacts OneDown() => External(Up, Up, Exited);
+    private static StatusFacts OneDown() => External(Up, Up, Exited);
 
-    private static ClusterFacts OneEdited() => WithLastHost(OneDown(), host => host with { HasExitedWithEditedManifest = true });
+    private static StatusFacts OneEdited() => WithLastHost(OneDown(), host => host with { HasExitedWithEditedManifest = true });
 
-    private static ClusterFacts RolledBack() => Stacked(Exited).WithHosts(host => host with
+    private static StatusFacts RolledBack() => Stacked(Exited).WithHosts(host => host with
     {
-        DataMinor = 5,
+        Database = host.Summary with { Minor = 5 },
         Etcd = WithManifest(host.Etcd, "3.5.16-0", "3.4.23-0") with { All = [], Own = [] },
     });
 
-    private static ClusterFacts Joining() => Stacked(Up, Exited with { Role = Role.Learner, Data = Data.Empty });
+    private static StatusFacts Joining() => Stacked(Up, Exited with { Role = Role.Learner, Data = Data.Empty });
 
-    private static ClusterFacts WithoutCaKey(ClusterFacts facts) => facts with { Staged = facts.Staged with { HasCaKey = false } };
+    private static StatusFacts WithoutCaKey(StatusFacts facts) => facts with { Staged = facts.Staged with { HasCaKey = false } };
 
-    private static ClusterFacts Service(ClusterFacts facts)
+    private static StatusFacts Service(StatusFacts facts)
         => facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd } };
 
     // etcd runs on the last host, but does not answer.
-    private static ClusterFacts OneCutOff() => WithLastHost(OneDown(), _ => Healthy.Hosts[^1]);
+    private static StatusFacts OneCutOff() => WithLastHost(OneDown(), _ => Healthy.Hosts[^1]);
 
-    private static ClusterFacts WithoutLeader()
+    private static StatusFacts WithoutLeader()
     {
-        ClusterFacts facts = WithHealth(Healthy, row => row with { Healthy = false, HasQuorum = false, LeaderId = null });
+        StatusFacts facts = WithHealth(Healthy, row => row with { Healthy = false, HasQuorum = false, LeaderId = null });
         IEnumerable<EtcdQuorumMember> members = facts.Quorum.Members
             .Select(m => m with { IsLeader = false, ServingState = EtcdServingState.NotServing, Reason = "no leader" });
         EtcdQuorum quorum = facts.Quorum with { Members = [.. members] };
-        return facts.With(facts.View with { Quorum = quorum, Leader = null }) with { Comparison = [] };
+        return facts.With(facts.View with { Quorum = quorum, Leader = null }) with { Comparison = new NotRequested() };
     }
 
-    private static ClusterFacts Replay(CauseCase one)
+    private static StatusFacts Replay(CauseCase one)
     {
-        ClusterFacts facts = one.Cluster();
+        StatusFacts facts = one.Cluster();
         var answers = RecordedAnswers.Load(one.Recording);
         FoundCauses found = answers.Replay(facts);
         return facts.WithHosts(host => found.ExaminationOf(host.Member) is null ? host : WithSymptoms(host)) with { Causes = found };
 
-        HostFacts WithSymptoms(HostFacts host)
+        ExaminedHost WithSymptoms(ExaminedHost host)
         {
             HostSymptoms symptoms = answers.ChecksOf(facts.Topology, host.Member, host.Member.Address).Symptoms;
             HostEtcd etcd = host.Etcd with { IsKubeletRunning = symptoms.Etcd.IsKubeletRunning };
@@ -98,7 +98,7 @@ internal static class CauseCases
 /// <param name="Name">The name in the casebook.</param>
 /// <param name="Cause">What the search must find.</param>
 /// <param name="Cluster">The facts before the search.</param>
-internal sealed record CauseCase(string Name, EtcdFindingId Cause, Func<ClusterFacts> Cluster)
+internal sealed record CauseCase(string Name, EtcdFindingId Cause, Func<StatusFacts> Cluster)
 {
     /// <summary>The name of the file, and of the fault in tests/Lab/record-causes.</summary>
     public string Recording => Name.Replace("'", "", StringComparison.Ordinal).Replace(' ', '-').ToLowerInvariant();

@@ -1,6 +1,6 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
@@ -9,7 +9,7 @@ public sealed class ControllerFindingTests
 {
     private static readonly ObjectRestoreRecord Record = new("/prod/night.db", "ada@laptop");
 
-    private static ClusterFacts Healthy => ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy]));
+    private static StatusFacts Healthy => ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy]));
 
     [Fact]
     public void A_controller_manager_that_is_stopped_for_objects_is_critical_and_can_be_resumed_or_abandoned()
@@ -27,8 +27,8 @@ public sealed class ControllerFindingTests
     [Fact]
     public void The_record_on_the_members_counts_only_if_the_control_plane_is_unknown()
     {
-        ClusterFacts imported = Healthy with { Hosts = [.. Healthy.Hosts.Select(host => host with { Operations = [Record] })] };
-        ClusterFacts known =
+        StatusFacts imported = Healthy with { Hosts = [.. Healthy.Hosts.Select(host => host with { Operations = [Record] })] };
+        StatusFacts known =
             imported with { Topology = imported.Topology with { ControlPlane = [new("cp1")] }, ControlPlane = [new("cp1", [])] };
 
         Assert.Contains(ClusterStatus.Of(imported).Findings, finding => finding.Id == EtcdFindingId.ObjectRestoreUnfinished);

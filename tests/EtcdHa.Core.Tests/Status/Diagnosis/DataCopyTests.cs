@@ -1,10 +1,10 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
@@ -19,7 +19,7 @@ public sealed class DataCopyTests
     [Fact]
     public void Survivors_and_snapshots_are_listed_with_the_newest_data_first()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
+        StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
         EtcdSnapshot older = ModelFacts.Snapshot(facts.Topology, "older", 20), newer = ModelFacts.Snapshot(facts.Topology, "newer", 500);
         EtcdSnapshot foreign = newer with { Path = "foreign", Revision = 900, ClusterUid = ModelFacts.OtherUid };
 
@@ -33,7 +33,7 @@ public sealed class DataCopyTests
 
     [Fact]
     public void A_survivor_with_an_unreadable_database_comes_last() => Assert.Equal(
-        ["/prod/backup.db", "infra0"], Sources(ClusterStatus.Of(ModelFacts.Of(new([Up, Wiped, Wiped]), h => h with { Position = null }))));
+        ["/prod/backup.db", "infra0"], Sources(ClusterStatus.Of(ModelFacts.Of(new([Up, Wiped, Wiped]), h => h.WithPosition(null)))));
 
     [Fact]
     public void A_restore_leaves_out_an_unreachable_host_only_after_the_step_that_starts_it()
@@ -60,7 +60,7 @@ public sealed class DataCopyTests
     [InlineData(200, "infra0")]
     public void The_last_host_is_restored_alone_from_the_newer_of_its_data_and_the_backup(long revision, string source)
     {
-        var status = ClusterStatus.Of(ModelFacts.Of(new([Up, PoweredOff, PoweredOff]), h => h with { Position = new(revision, 9, 1) }));
+        var status = ClusterStatus.Of(ModelFacts.Of(new([Up, PoweredOff, PoweredOff]), h => h.WithPosition(new(revision, 9, 1))));
 
         Assert.Equal(source, Sources(status).First());
         Assert.All(
@@ -83,7 +83,7 @@ public sealed class DataCopyTests
     public void A_copy_that_may_be_newer_stops_the_choice_from_a_folder_and_is_a_note_for_a_named_file(
         string name, bool rollsBack, bool stops)
     {
-        ClusterFacts facts = Casebook.Cases[name]();
+        StatusFacts facts = Casebook.Cases[name]();
         RestoreRequest request = FromFolder with { RollsBack = rollsBack };
         var named = new NewerCopies(facts, request with { IsSnapshotUnnamed = false });
 
@@ -123,7 +123,7 @@ public sealed class DataCopyTests
     public void A_directory_with_a_higher_revision_may_be_newer_unless_it_has_another_UID(string? uid, bool mayBeNewer)
     {
         const string Database = "/var/lib/etcd.20270104T000000Z/member/snap/db";
-        ClusterFacts facts = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
+        StatusFacts facts = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
         EtcdSnapshot outline = ModelFacts.Snapshot(facts.Topology, Database, 22120243700001) with { ClusterUid = uid };
         OtherDatabase database = new(Database) { Content = outline, ClusterId = "f0" };
         facts = facts with { Hosts = [.. facts.Hosts.Select(host => host with { OtherDatabases = [database] })] };
@@ -137,12 +137,12 @@ public sealed class DataCopyTests
     [Fact]
     public void A_UID_in_a_database_never_disowns_data_that_may_have_the_ID_of_the_cluster()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
+        StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
         OtherDatabase database = new("/var/lib/etcd.bak/member/snap/db") { Content = ModelFacts.Snapshot(facts.Topology, "db", 500) };
 
-        Assert.True(ForeignDatabases.MayBeForeign(facts, database with { ClusterId = "f0" }));
-        Assert.False(ForeignDatabases.MayBeForeign(facts, database with { ClusterId = facts.ClusterId }));
-        Assert.False(ForeignDatabases.MayBeForeign(facts, database with { ClusterId = null }));
+        Assert.True(CopyReader.MayBeForeign(facts, database with { ClusterId = "f0" }));
+        Assert.False(CopyReader.MayBeForeign(facts, database with { ClusterId = facts.ClusterId }));
+        Assert.False(CopyReader.MayBeForeign(facts, database with { ClusterId = null }));
     }
 
     [Theory]

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
@@ -6,6 +5,7 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Staging;
@@ -19,7 +19,7 @@ public sealed class DataLossFindingTests
 
     private static readonly ModelHost Up = ModelHost.Healthy;
     private static readonly ModelHost Wiped = new(Role.Voter, Data.Empty, Pod.Exited);
-    private static readonly ClusterFacts Healthy = ModelFacts.Of(new([Up, Up, Up]));
+    private static readonly StatusFacts Healthy = ModelFacts.Of(new([Up, Up, Up]));
 
     [Fact]
     public void A_topology_from_before_a_restore_does_not_make_healthy_members_look_lost()
@@ -34,7 +34,7 @@ public sealed class DataLossFindingTests
     [InlineData(900)]
     public void A_break_is_a_question_with_both_sides(long revision)
     {
-        ClusterFacts facts = Emptied(Healthy, revision);
+        StatusFacts facts = Emptied(Healthy, revision);
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
@@ -50,7 +50,7 @@ public sealed class DataLossFindingTests
     [Fact]
     public void The_restore_after_a_break_states_the_size_of_the_present_data()
     {
-        ClusterFacts facts = Emptied(Healthy, 900) with { Served = new Dictionary<string, ServedData> { ["infra0"] = new(900, 30) } };
+        StatusFacts facts = Emptied(Healthy, 900) with { Served = new Dictionary<string, ServedData> { ["infra0"] = new(900, 30) } };
 
         Wording.Mentions(ClusterStatus.Of(facts).NextSteps[1].Description, "30 keys at revision 900");
     }
@@ -62,7 +62,7 @@ public sealed class DataLossFindingTests
     {
         Timeline own = Healthy.History.Current!;
         SavedSnapshot rehearsal = ModelFacts.Backup(Healthy.Topology, own.Next("d", 0, TimelineOrigin.Fork, 50), "/prod/d.db", 1L << 44);
-        ClusterFacts facts = isDown
+        StatusFacts facts = isDown
             ? ModelFacts.Of(new([Wiped, Wiped, Wiped]), host => host with { Records = [host.Records[0] with { Revision = 60 }] })
             : Healthy;
         facts = facts with { Snapshots = [rehearsal, .. facts.Snapshots] };
@@ -95,11 +95,12 @@ public sealed class DataLossFindingTests
     [Fact]
     public void The_only_member_that_kept_its_data_is_the_restore_source_and_its_repair_is_conditional()
     {
-        ClusterFacts facts = Emptied(Healthy, 300);
+        StatusFacts facts = Emptied(Healthy, 300);
         facts = facts with
         {
-            UidKeys = new Dictionary<EtcdMember, UidKey>(facts.UidKeys) { [facts.Topology.Members[0]] = new(ModelFacts.Uid, 200) },
-            Comparison = [facts.Comparison[0] with { State = EtcdDataState.Inconsistent }, .. facts.Comparison.Skip(1)],
+            UidKeys = new Dictionary<EtcdMember, UidKey>(facts.Data.Keys) { [facts.Topology.Members[0]] = new(ModelFacts.Uid, 200) },
+            Comparison =
+                facts.Data.Compared.Skip(1).Prepend(facts.Data.Compared[0] with { State = EtcdDataState.Inconsistent }).ToList(),
         };
 
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
@@ -112,7 +113,7 @@ public sealed class DataLossFindingTests
     [Fact]
     public void Without_a_quorum_the_survivor_of_an_empty_bootstrap_is_a_conditional_source_after_the_backup()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
+        StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
 
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(
             facts with { Hosts = [.. facts.Hosts.Select(host => host with { HasUidKey = false })] }).NextSteps;
@@ -139,7 +140,7 @@ public sealed class DataLossFindingTests
     {
         EtcdSnapshot withoutKey = Snapshot("old.db", 721) with { ClusterUid = null };
         EtcdTopology stacked = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm };
-        ClusterFacts facts = Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Topology = stacked } }) with
+        StatusFacts facts = Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Topology = stacked } }) with
         {
             Topology = stacked,
             Hosts = [.. Healthy.Hosts.Select(host => host with { Records = [] })],
@@ -157,7 +158,7 @@ public sealed class DataLossFindingTests
     public void The_snapshot_of_another_cluster_on_the_same_addresses_is_neither_advised_nor_compared()
     {
         SavedSnapshot other = new(Snapshot("other.db", 900) with { ClusterUid = ModelFacts.OtherUid });
-        ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped])) with { Snapshots = [other] };
+        StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped])) with { Snapshots = [other] };
 
         EtcdAction restore = Assert.Single(ClusterStatus.Of(facts).NextSteps);
 
@@ -191,7 +192,7 @@ public sealed class DataLossFindingTests
     [Fact]
     public void A_member_that_has_the_lost_data_and_keeps_exiting_is_stopped_first_and_no_command_starts_it()
     {
-        ClusterFacts facts = Emptied(ModelFacts.Of(new([Up with { Pod = Pod.Exited }, Up, Up])), 3);
+        StatusFacts facts = Emptied(ModelFacts.Of(new([Up with { Pod = Pod.Exited }, Up, Up])), 3);
         EtcdMember[] old = [facts.Topology.Members[0]];
         ChangeRequest[] starts = [new StartRequest(old), new RestartRequest(old), new(ClusterOperation.Install, facts.Topology.Members)];
 
@@ -205,7 +206,7 @@ public sealed class DataLossFindingTests
     [Fact]
     public void A_stopped_member_that_has_the_lost_data_is_not_started_and_the_loss_cannot_be_accepted_yet()
     {
-        ClusterFacts facts = Emptied(ModelFacts.Of(new([Up with { Pod = Pod.Stopped }, Up, Up])), 3);
+        StatusFacts facts = Emptied(ModelFacts.Of(new([Up with { Pod = Pod.Stopped }, Up, Up])), 3);
 
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
 
@@ -222,7 +223,7 @@ public sealed class DataLossFindingTests
     {
         using var temporary = new TemporaryFolder();
         var staging = new StagingFolder(temporary["staging"]);
-        ClusterFacts facts = Emptied(ModelFacts.Of(new([hasLostData ? Up with { Pod = Pod.Exited } : Up, Up, Up])), 3);
+        StatusFacts facts = Emptied(ModelFacts.Of(new([hasLostData ? Up with { Pod = Pod.Exited } : Up, Up, Up])), 3);
         TopologyRecorder.WriteStaged(facts.Topology, staging.Path);
         facts = facts with
         {
@@ -240,7 +241,7 @@ public sealed class DataLossFindingTests
     [Fact]
     public void Keeping_the_present_data_is_still_named_while_a_host_is_down()
     {
-        ClusterFacts facts = Emptied(ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Exited, IsReachable = false }])), 1);
+        StatusFacts facts = Emptied(ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Exited, IsReachable = false }])), 1);
 
         EtcdAction keep =
             Assert.Single(ClusterDiagnosis.Diagnose(facts).SelectMany(f => f.Actions), step => step.Kind == EtcdActionKind.KeepData);
@@ -262,22 +263,23 @@ public sealed class DataLossFindingTests
     {
         string old = Healthy.Topology.ClusterId!;
         ModelHost member = wasRestoredSince ? Up with { Data = Data.Older } : Up;
-        ClusterFacts facts = ModelFacts.Of(
+        StatusFacts facts = ModelFacts.Of(
             new([member, member, member]),
             host => host with { Records = [new(new(host.ClusterId!), ModelFacts.OtherUid, 2), new(new(old), ModelFacts.OtherUid, 2)] });
 
         EtcdClusterStatus status =
-            ClusterStatus.Of(facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(ModelFacts.OtherUid, 9)) });
+            ClusterStatus.Of(
+                facts with { UidKeys = facts.Data.Keys.ToDictionary(key => key.Key, _ => new UidKey(ModelFacts.OtherUid, 9)) });
 
         Assert.Equal(ModelFacts.OtherUid, status.NextSteps[0].Parameters["SourceCluster"]);
         Assert.DoesNotContain(status.NextSteps, step => step.Condition == EtcdActionCondition.None);
         Assert.DoesNotContain(status.Findings, f => f.Id == EtcdFindingId.ClusterDataLost);
     }
 
-    private static ClusterFacts Emptied(ClusterFacts facts, long revision)
-        => facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, revision)) };
+    private static StatusFacts Emptied(StatusFacts facts, long revision)
+        => facts with { UidKeys = facts.Data.Keys.ToDictionary(key => key.Key, _ => new UidKey(null, revision)) };
 
-    private static IEnumerable<object> Sources(ClusterFacts facts)
+    private static IEnumerable<object> Sources(StatusFacts facts)
         => ClusterStatus.Of(facts).NextSteps.Select(step => step.Parameters.GetValueOrDefault("BackupPath")).OfType<object>();
 
     private static EtcdSnapshot Snapshot(string path, long revision) => ModelFacts.Snapshot(Healthy.Topology, path, revision);

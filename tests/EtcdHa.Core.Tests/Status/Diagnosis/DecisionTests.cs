@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using Xunit.Sdk;
 using static EtcdHa.Core.Cluster.Rules.ClusterOperation;
@@ -98,7 +98,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
             List<string> trace = [];
             try
             {
-                ClusterFacts facts = ModelFacts.Of(state);
+                StatusFacts facts = ModelFacts.Of(state);
                 CheckGuard(state, facts);
                 foreach (bool hostsReturn in state.Hosts.All(h => h.IsReachable) ? [true] : (bool[])[true, false])
                 {
@@ -121,7 +121,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
 
     // Follows the advice until the cluster is healthy, and returns the number of commands.
     private static int Follow(
-        ModelCluster state, ClusterFacts? facts, bool hostsReturn, Dictionary<(string, bool), int> known, List<string> trace)
+        ModelCluster state, StatusFacts? facts, bool hostsReturn, Dictionary<(string, bool), int> known, List<string> trace)
     {
         (string, bool) key = (state.ToString(), hostsReturn || state.Hosts.All(h => h.IsReachable));
         if (known.TryGetValue(key, out int commands))
@@ -186,7 +186,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
         }
     }
 
-    private static void CheckGuard(ModelCluster state, ClusterFacts facts)
+    private static void CheckGuard(ModelCluster state, StatusFacts facts)
     {
         int[] all = [.. state.Indexes], reachable = [.. all.Where(i => state.Hosts[i].IsReachable)];
         foreach (int i in reachable)

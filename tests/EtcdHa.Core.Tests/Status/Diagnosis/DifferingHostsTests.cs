@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Documents.Pki;
@@ -22,8 +22,8 @@ public sealed class DifferingHostsTests
     [InlineData(EtcdManager.Kubeadm)]
     public void A_CA_for_each_host_is_the_cause_of_the_outage_and_a_restore_is_only_for_later(EtcdManager manager)
     {
-        ClusterFacts silent = WithoutAnswers(row => row with { HasHandshakeTimedOut = true, HasTimedOut = true });
-        ClusterFacts facts = WithHosts(
+        StatusFacts silent = WithoutAnswers(row => row with { HasHandshakeTimedOut = true, HasTimedOut = true });
+        StatusFacts facts = WithHosts(
             silent with { Topology = silent.Topology with { ManagedBy = manager } },
             host => (host.Member.Name == "infra0" ? host : WithOwnCa(host)) with { IsAwaitingFirstQuorum = true });
 
@@ -51,7 +51,7 @@ public sealed class DifferingHostsTests
     public void A_majority_that_shares_a_CA_is_not_stopped_for_the_CA_in_the_staging_folder()
     {
         string other = Make.Ca().Pem;
-        ClusterFacts facts = WithHosts(WithoutAnswers(row => row), host => host.Member.Name == "infra0" ? host : WithCa(host, other));
+        StatusFacts facts = WithHosts(WithoutAnswers(row => row), host => host.Member.Name == "infra0" ? host : WithCa(host, other));
 
         EtcdFinding finding = Assert.Single(Findings(facts, HostsDiffer));
 
@@ -62,7 +62,7 @@ public sealed class DifferingHostsTests
     [Fact]
     public void A_further_CA_of_a_member_that_is_down_is_a_difference_but_no_cause()
     {
-        ClusterFacts facts = WithLastHost(External(Up, Up, Exited), host => WithCa(host, host.Ca!.Pem + Make.Ca().Pem));
+        StatusFacts facts = WithLastHost(External(Up, Up, Exited), host => WithCa(host, host.Ca!.Pem + Make.Ca().Pem));
 
         Assert.False(Assert.Single(Findings(facts, HostsDiffer)).IsCause);
     }
@@ -70,18 +70,18 @@ public sealed class DifferingHostsTests
     [Fact]
     public void The_image_of_a_member_that_is_down_is_compared()
     {
-        ClusterFacts facts = WithLastHost(
+        StatusFacts facts = WithLastHost(
             External(Up, Up, Exited), host => host with { Etcd = WithManifest(host.Etcd, "3.5.16-0", "3.5.9-0") with { Own = [] } });
 
         Assert.Equal(["infra2"], Assert.Single(Findings(facts, ImageDiffers)).Members);
     }
 
-    private static IEnumerable<EtcdFinding> Findings(ClusterFacts facts, EtcdFindingId id)
+    private static IEnumerable<EtcdFinding> Findings(StatusFacts facts, EtcdFindingId id)
         => ClusterDiagnosis.Diagnose(facts).Where(finding => finding.Id == id);
 
-    private static HostFacts WithOwnCa(HostFacts host) => WithCa(host, Make.Ca().Pem);
+    private static ExaminedHost WithOwnCa(ExaminedHost host) => WithCa(host, Make.Ca().Pem);
 
-    private static HostFacts WithCa(HostFacts host, string pem) => host with
+    private static ExaminedHost WithCa(ExaminedHost host, string pem) => host with
     {
         Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates) { [KubeadmCertificates.CaName] = new(pem, Make.Now) },
     };

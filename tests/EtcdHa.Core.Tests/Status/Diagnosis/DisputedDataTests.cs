@@ -1,6 +1,6 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using static EtcdHa.Core.Tests.Status.Diagnosis.FactEdits;
 
@@ -36,7 +36,7 @@ public sealed class DisputedDataTests
     [Fact]
     public void If_the_members_do_not_agree_on_a_leader_each_answer_is_a_restore()
     {
-        ClusterFacts facts = WithEmptiedMajority();
+        StatusFacts facts = WithEmptiedMajority();
 
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts.With(facts.View with { Leader = null })).NextSteps;
 
@@ -48,8 +48,8 @@ public sealed class DisputedDataTests
     [InlineData(5, DiscardOld)]
     public void The_first_step_keeps_the_data_of_the_minority_unless_that_is_almost_empty(long keys, string first)
     {
-        ClusterFacts facts = WithEmptiedMajority();
-        facts = facts with { Served = new Dictionary<string, ServedData>(facts.Served) { ["infra0"] = new(500, keys) } };
+        StatusFacts facts = WithEmptiedMajority();
+        facts = facts with { Served = new Dictionary<string, ServedData>(facts.Data.Sizes) { ["infra0"] = new(500, keys) } };
 
         Assert.Equal(first, ClusterStatus.Of(facts).NextSteps[0].Command);
     }
@@ -57,10 +57,10 @@ public sealed class DisputedDataTests
     [Fact]
     public void The_UID_key_of_a_second_old_member_does_not_speak_for_the_majority()
     {
-        ClusterFacts facts = WithEmptiedMajority(5);
+        StatusFacts facts = WithEmptiedMajority(5);
         facts = facts with
         {
-            UidKeys = facts.UidKeys.ToDictionary(
+            UidKeys = facts.Data.Keys.ToDictionary(
                 key => key.Key, key => key.Key.Name is "infra0" or "infra1" ? new UidKey(ModelFacts.Uid, 500) : key.Value),
         };
 
@@ -75,10 +75,10 @@ public sealed class DisputedDataTests
     public void The_UID_key_speaks_for_the_majority_only_if_all_members_had_the_same_data_when_they_got_it(
         long createRevision, uint? hash, bool isDisputed)
     {
-        ClusterFacts facts = WithEmptiedMajority();
+        StatusFacts facts = WithEmptiedMajority();
         UidKey ofOld = new(ModelFacts.Uid, 500) { CreateRevision = 2, HashAtCreation = 7 };
         UidKey ofOthers = new(ModelFacts.Uid, 600) { CreateRevision = createRevision, HashAtCreation = hash };
-        facts = facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, key => key.Key.Name == "infra0" ? ofOld : ofOthers) };
+        facts = facts with { UidKeys = facts.Data.Keys.ToDictionary(key => key.Key, key => key.Key.Name == "infra0" ? ofOld : ofOthers) };
 
         Assert.Equal(isDisputed, facts.Data.HasDisputedData(facts.Topology.Members[0]));
     }
@@ -88,19 +88,19 @@ public sealed class DisputedDataTests
     {
         const string Log = "8e9e05c52164694d found data inconsistency with peers";
         ModelHost exited = ModelHost.Healthy with { Pod = Pod.Exited };
-        ClusterFacts facts = ModelFacts.Of(new([exited, ModelHost.Healthy, ModelHost.Healthy]));
+        StatusFacts facts = ModelFacts.Of(new([exited, ModelHost.Healthy, ModelHost.Healthy]));
         facts = facts with
         {
             Hosts = [.. facts.Hosts.Select(host => host with { Records = [], HasUidKey = false, Log = host.Etcd.IsRunning ? "" : Log })],
             Snapshots = [],
-            UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, 900)),
+            UidKeys = facts.Data.Keys.ToDictionary(key => key.Key, _ => new UidKey(null, 900)),
         };
 
         RequireRefusals(facts);
         Assert.Equal([DiscardOld, KeepOld], ClusterStatus.Of(facts).NextSteps.Select(step => step.Command).Order());
     }
 
-    private static void RequireRefusals(ClusterFacts facts)
+    private static void RequireRefusals(StatusFacts facts)
     {
         EtcdMember old = facts.Topology.Members[0];
         EtcdMember moved = old with { Address = "10.0.0.99" };

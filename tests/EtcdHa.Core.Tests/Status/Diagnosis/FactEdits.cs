@@ -2,30 +2,33 @@ using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.Etcd;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
 
 /// <summary>Changes the model's facts in ways that the model has no state for.</summary>
 internal static class FactEdits
 {
-    public static ClusterFacts Healthy { get; } = ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy]));
+    public static StatusFacts Healthy { get; } = ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy]));
 
-    public static ClusterFacts Compared(params EtcdDataState[] states) => Healthy with
+    public static StatusFacts Compared(params EtcdDataState[] states) => Healthy with
     {
-        Comparison = [.. Healthy.Comparison.Zip(
+        Comparison = Healthy.Data.Compared.Zip(
             states,
-            (row, state) => row with { State = state, Reason = state == EtcdDataState.Unknown ? "etcdserver: permission denied" : "" })],
+            (row, state) => row with { State = state, Reason = state == EtcdDataState.Unknown ? "etcdserver: permission denied" : "" })
+            .ToList(),
     };
 
     /// <summary>Returns a cluster without records, in which a bare majority has started empty, and the first members have not.</summary>
-    public static ClusterFacts WithEmptiedMajority(int size = 3, bool isMajorityAhead = true)
+    public static StatusFacts WithEmptiedMajority(int size = 3, bool isMajorityAhead = true)
     {
-        ClusterFacts facts = ModelFacts.Of(new([.. Enumerable.Repeat(ModelHost.Healthy, size)]), host => host with { Records = [] });
+        StatusFacts facts = ModelFacts.Of(new([.. Enumerable.Repeat(ModelHost.Healthy, size)]), host => host with { Records = [] });
         EtcdMember[] old = [.. facts.Topology.Members.Take(size / 2)];
         return facts with
         {
             Snapshots = [],
-            Comparison = [.. facts.Comparison.Select(row => row with { State = StateOf(row), Hash = old.Contains(row.Member) ? 1u : 2u })],
+            Comparison =
+                facts.Data.Compared.Select(row => row with { State = StateOf(row), Hash = old.Contains(row.Member) ? 1u : 2u }).ToList(),
             UidKeys = facts.Topology.Members.ToDictionary(member => member, member => new UidKey(null, DataOf(member).Revision)),
             Served = facts.Topology.Members.ToDictionary(member => member.Name, DataOf),
         };
@@ -43,16 +46,16 @@ internal static class FactEdits
         }
     }
 
-    public static ClusterFacts WithHealth(ClusterFacts facts, Func<EtcdEndpointHealth, EtcdEndpointHealth> change)
+    public static StatusFacts WithHealth(StatusFacts facts, Func<EtcdEndpointHealth, EtcdEndpointHealth> change)
     {
         EtcdQuorumMember[] members = [.. facts.Quorum.Members.Select(m => m with { Health = change(m.Health!) })];
-        ClusterFacts changed = facts.With(facts.View with { Quorum = facts.Quorum with { Members = members } });
+        StatusFacts changed = facts.With(facts.View with { Quorum = facts.Quorum with { Members = members } });
         return changed with { UidKeys = new Dictionary<EtcdMember, UidKey>(), Snapshots = [] };
     }
 
-    public static ClusterFacts WithoutAnswers(Func<EtcdEndpointHealth, EtcdEndpointHealth> change)
+    public static StatusFacts WithoutAnswers(Func<EtcdEndpointHealth, EtcdEndpointHealth> change)
     {
-        ClusterFacts running =
+        StatusFacts running =
             WithHealth(Healthy, h => change(new() { Endpoint = "", Member = h.Member, Healthy = false, Took = default }));
         EtcdQuorum silent = running.Quorum with
         {
@@ -60,20 +63,20 @@ internal static class FactEdits
             Members =
                 [.. running.Quorum.Members.Select(m => m with { Id = null, IsLeader = false, ServingState = EtcdServingState.Unknown })],
         };
-        return running.With(running.View with { Quorum = silent, Leader = null }) with { Comparison = [] };
+        return running.With(running.View with { Quorum = silent, Leader = null }) with { Comparison = new NotRequested() };
     }
 
-    public static ClusterFacts WithLastHost(ClusterFacts facts, Func<HostFacts, HostFacts> change)
+    public static StatusFacts WithLastHost(StatusFacts facts, Func<ExaminedHost, ExaminedHost> change)
         => WithHosts(facts, host => host == facts.Hosts[^1] ? change(host) : host);
 
-    public static ClusterFacts WithHosts(ClusterFacts facts, Func<HostFacts, HostFacts> change)
+    public static StatusFacts WithHosts(StatusFacts facts, Func<ExaminedHost, ExaminedHost> change)
         => (facts with { Hosts = [.. facts.Hosts.Select(change)] }).With(facts.View);
 
     // etcd runs on all hosts, but no member responds.
-    public static ClusterFacts WithoutClusterId(EtcdManager manager, Func<HostFacts, HostFacts> change)
+    public static StatusFacts WithoutClusterId(EtcdManager manager, Func<ExaminedHost, ExaminedHost> change)
     {
         EtcdTopology topology = Healthy.Topology with { ClusterId = null, ManagedBy = manager };
-        return new ClusterFacts(topology, Healthy.Staged, [.. Healthy.Hosts.Select(change)], Healthy.Now)
+        return new StatusFacts(topology, Healthy.Staged, [.. Healthy.Hosts.Select(change)], Healthy.Now)
             .With(ClusterView.NotQueried(topology, "no answer"));
     }
 

@@ -7,6 +7,7 @@ using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Documents.Pki;
@@ -45,7 +46,7 @@ public sealed class FindingTests
     [Fact]
     public void Members_that_wait_for_their_first_quorum_get_a_rollback_as_the_last_resort()
     {
-        ClusterFacts silent = WithoutAnswers(row => row with { HasHandshakeTimedOut = true, HasTimedOut = true, IsSlow = true });
+        StatusFacts silent = WithoutAnswers(row => row with { HasHandshakeTimedOut = true, HasTimedOut = true, IsSlow = true });
 
         EtcdClusterStatus status = ClusterStatus.Of(WithHosts(silent, h => h with { IsAwaitingFirstQuorum = true }));
 
@@ -65,12 +66,12 @@ public sealed class FindingTests
     [Fact]
     public void Slow_hosts_get_only_a_longer_timeout_until_that_has_not_helped()
     {
-        ClusterFacts silent = WithoutAnswers(row => row with { HasTimedOut = true, IsSlow = true });
+        StatusFacts silent = WithoutAnswers(row => row with { HasTimedOut = true, IsSlow = true });
         IReadOnlyList<EtcdMember> all = silent.Topology.Members;
-        ClusterFacts slow = (silent with { Hosts = [], SlowHosts = all, TimedOutHosts = all }).With(silent.View);
+        StatusFacts slow = (silent with { Hosts = [], SlowHosts = all, TimedOutHosts = all }).With(silent.View);
 
         EtcdClusterStatus first = ClusterStatus.Of(slow with { Timeout = TimeSpan.FromSeconds(60) });
-        EtcdClusterStatus second = ClusterStatus.Of(slow with { Timeout = ClusterFacts.LongestTimeout });
+        EtcdClusterStatus second = ClusterStatus.Of(slow with { Timeout = StatusFacts.LongestTimeout });
 
         Assert.Equal((Unknown, Unknown), (first.State, second.State));
         Assert.Equal("5m", Assert.Single(first.NextSteps).Parameters["Timeout"]);
@@ -84,7 +85,7 @@ public sealed class FindingTests
     public void The_advice_for_a_host_that_has_timed_out_names_the_timeout_and_not_the_login(bool isConnected)
     {
         EtcdMember[] last = [Healthy.Topology.Members[^1]];
-        ClusterFacts facts = Healthy with
+        StatusFacts facts = Healthy with
         {
             Hosts = [.. Healthy.Hosts.SkipLast(1)],
             TimedOutHosts = last,
@@ -103,8 +104,8 @@ public sealed class FindingTests
     [Fact]
     public void A_slow_survivor_is_not_given_up_together_with_two_dead_hosts()
     {
-        ClusterFacts silent = WithoutAnswers(row => row);
-        ClusterFacts facts = silent with { Hosts = [], SlowHosts = [silent.Topology.Members[0]], Timeout = TimeSpan.FromSeconds(60) };
+        StatusFacts silent = WithoutAnswers(row => row);
+        StatusFacts facts = silent with { Hosts = [], SlowHosts = [silent.Topology.Members[0]], Timeout = TimeSpan.FromSeconds(60) };
 
         EtcdClusterStatus status = ClusterStatus.Of(facts.With(silent.View) with { Staged = facts.Staged with { HasCaKey = false } });
 
@@ -114,7 +115,7 @@ public sealed class FindingTests
     [Fact]
     public void A_status_that_has_run_out_of_time_advises_a_longer_timeout()
     {
-        ClusterFacts nothing = new(Healthy.Topology, Healthy.Staged, [], Healthy.Now)
+        StatusFacts nothing = new(Healthy.Topology, Healthy.Staged, [], Healthy.Now)
         {
             Failure = "no answer within 20 s",
             Timeout = TimeSpan.FromSeconds(20),
@@ -127,7 +128,7 @@ public sealed class FindingTests
     [Fact]
     public void The_metrics_leave_out_what_is_unknown_although_the_CA_has_been_read()
     {
-        ClusterFacts facts = WithHosts(
+        StatusFacts facts = WithHosts(
             WithoutAnswers(row => row),
             h => h with { Certificates = h.Certificates.Where(file => file.Key == KubeadmCertificates.CaName).ToDictionary() });
 
@@ -143,11 +144,11 @@ public sealed class FindingTests
     [Fact]
     public void The_first_expiry_includes_the_certificates_of_members_that_have_lost_their_data()
     {
-        ClusterFacts wiped = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
+        StatusFacts wiped = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
         using PemWithKey leaf = Make.Ca();
         PlacedCertificate server = new(leaf.Pem, Make.Now);
 
-        ClusterFacts facts = WithHosts(
+        StatusFacts facts = WithHosts(
             wiped, h => h with { Certificates = new Dictionary<string, PlacedCertificate> { [KubeadmCertificates.ServerName] = server } });
 
         Assert.Equal(server.Document!.NotAfter, ClusterStatus.Of(facts).CertificateNotAfter);
@@ -158,7 +159,7 @@ public sealed class FindingTests
     [InlineData(false, "")]
     public void Members_that_refuse_the_client_certificate_lead_to_that_certificate_and_not_to_the_network(bool hasCaKey, string cmdlet)
     {
-        ClusterFacts facts = WithoutAnswers(row => row with { Error = "refused", IsClientRefused = true });
+        StatusFacts facts = WithoutAnswers(row => row with { Error = "refused", IsClientRefused = true });
         facts = WithHosts(facts, host => host with { AppliedSettings = AppliedSettings.None });
 
         EtcdClusterStatus status = ClusterStatus.Of(facts with { Staged = facts.Staged with { HasCaKey = hasCaKey } });
@@ -174,7 +175,7 @@ public sealed class FindingTests
     {
         using PemWithKey other = Make.Ca();
         string odd = OddCertificate.Of(other.Pem, Make.KeyText(other));
-        ClusterFacts facts = WithLastHost(Healthy, host => host with
+        StatusFacts facts = WithLastHost(Healthy, host => host with
         {
             Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates) { [name] = new(host.Ca!.Pem + odd, Make.Now) },
         });
@@ -191,7 +192,7 @@ public sealed class FindingTests
     [InlineData("3.5.9", false, "a downgrade")]
     public void An_unfinished_version_change_is_named_after_its_direction(string version, bool isDowngrade, string change)
     {
-        ClusterFacts facts = WithHosts(Healthy, host => host with { Operations = [new UpgradeRecord(version, null, isDowngrade)] });
+        StatusFacts facts = WithHosts(Healthy, host => host with { Operations = [new UpgradeRecord(version, null, isDowngrade)] });
 
         Wording.Mentions(Assert.Single(ClusterStatus.Of(facts).Findings, f => f.Id == UpgradeUnfinished).Evidence, change);
     }
@@ -212,7 +213,7 @@ public sealed class FindingTests
     [Fact]
     public void A_host_that_cannot_be_inspected_is_not_Ok_and_the_error_is_quoted()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up with { IsReachable = false }]));
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, Up with { IsReachable = false }]));
 
         EtcdFinding finding =
             Problem(facts with { HostErrors = new Dictionary<string, string> { ["infra2"] = "Permission denied (publickey)" } }, Degraded);
@@ -250,10 +251,10 @@ public sealed class FindingTests
     [Fact]
     public void Without_a_majority_no_member_is_repaired_because_its_copy_would_decide_which_data_wins()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
 
         EtcdClusterStatus status = ClusterStatus.Of(
-            facts with { Comparison = [.. facts.Comparison.Select(row => row with { State = EtcdDataState.NoMajority })] });
+            facts with { Comparison = facts.Data.Compared.Select(row => row with { State = EtcdDataState.NoMajority }).ToList() });
 
         Assert.All(status.NextSteps, step => Assert.Empty(step.Command));
     }
@@ -261,12 +262,12 @@ public sealed class FindingTests
     [Fact]
     public void Replacing_data_with_another_cluster_ID_is_conditional_if_its_age_is_unknown()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Older, Pod.Exited)]));
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Older, Pod.Exited)]));
 
         Assert.Equal(EtcdActionCondition.None, Repair(facts).Condition);
-        Assert.Equal(EtcdActionCondition.DataIsUnwanted, Repair(facts with { Comparison = [] }).Condition);
+        Assert.Equal(EtcdActionCondition.DataIsUnwanted, Repair(facts with { Comparison = new NotRequested() }).Condition);
 
-        static EtcdAction Repair(ClusterFacts facts)
+        static EtcdAction Repair(StatusFacts facts)
             => ClusterStatus.Of(facts).NextSteps.Single(step => step.Cmdlet == "Repair-EtcdMember");
     }
 
@@ -287,7 +288,7 @@ public sealed class FindingTests
     [Fact]
     public void The_quota_is_that_of_the_running_etcd_and_not_that_of_the_topology()
     {
-        ClusterFacts facts = WithLastHost(
+        StatusFacts facts = WithLastHost(
             WithHealth(Healthy, health => health with { DbSize = 900, DbSizeInUse = 900 }),
             h => h with { Etcd = WithManifest(h.Etcd, "    - etcd\n", "    - etcd\n    - --quota-backend-bytes=1000\n") });
 
@@ -299,7 +300,7 @@ public sealed class FindingTests
     [InlineData(DatabaseNearQuota)]
     public void The_last_action_for_a_full_database_lists_what_fills_it(EtcdFindingId id)
     {
-        ClusterFacts facts = WithHealth(
+        StatusFacts facts = WithHealth(
             Healthy, health => id == AlarmActive ? health with { Alarms = ["NOSPACE"] } : health with { DbSize = 900, DbSizeQuota = 1000 });
 
         IReadOnlyList<EtcdAction> actions = ClusterDiagnosis.Diagnose(facts with { BackupFolder = "/b" }).Single(f => f.Id == id).Actions;
@@ -311,7 +312,7 @@ public sealed class FindingTests
     [Fact]
     public void An_alarm_that_cannot_be_cleared_yet_says_what_must_happen_first()
     {
-        ClusterFacts facts = WithHealth(ModelFacts.Of(new([Up, Up, Wiped])), health => health with { Alarms = ["NOSPACE"] });
+        StatusFacts facts = WithHealth(ModelFacts.Of(new([Up, Up, Wiped])), health => health with { Alarms = ["NOSPACE"] });
 
         Wording.Mentions(ClusterDiagnosis.Diagnose(facts).Single(f => f.Id == AlarmActive).Actions[0].Blocker, "healthy");
     }
@@ -375,7 +376,7 @@ public sealed class FindingTests
     [Fact]
     public void An_unfinished_change_to_an_older_patch_release_is_finished_with_that_release()
     {
-        ClusterFacts facts = WithLastHost(Healthy, h => h with
+        StatusFacts facts = WithLastHost(Healthy, h => h with
         {
             Etcd = WithManifest(h.Etcd, "3.5.16-0", "3.5.9-0"),
             Operations = [new UpgradeRecord("3.5.9")],
@@ -394,7 +395,7 @@ public sealed class FindingTests
         string action, string member, string? address, string? arguments)
     {
         string recorded = new MemberChangeRecord(Enum.Parse<MemberAction>(action), member, address).ToJson();
-        ClusterFacts facts = WithLastHost(
+        StatusFacts facts = WithLastHost(
             ModelFacts.Of(new([Up, Up, Up with { Role = Role.Removed }])),
             h => h with { Operations = [OperationRecord.Parse(OperationKind.MemberChange, recorded)] });
 
@@ -406,14 +407,14 @@ public sealed class FindingTests
     [Fact]
     public void An_address_that_only_one_host_has_recorded_is_a_question()
     {
-        ClusterFacts removed = ModelFacts.Of(new([Up, Up, Up with { Role = Role.Removed }]));
+        StatusFacts removed = ModelFacts.Of(new([Up, Up, Up with { Role = Role.Removed }]));
         var record = new MemberChangeRecord(MemberAction.Repair, "infra2", "10.0.0.66");
-        HostFacts Recording(HostFacts host) => host with { Operations = [record] };
+        ExaminedHost Recording(ExaminedHost host) => host with { Operations = [record] };
 
         Assert.Equal(EtcdActionCondition.ChangedElsewhere, ConditionOf(WithLastHost(removed, Recording)));
         Assert.Equal(EtcdActionCondition.None, ConditionOf(WithHosts(removed, Recording)));
 
-        static EtcdActionCondition ConditionOf(ClusterFacts facts)
+        static EtcdActionCondition ConditionOf(StatusFacts facts)
             => ClusterDiagnosis.Diagnose(facts).Single(f => f.Id == MemberChangeUnfinished).Actions[0].Condition;
     }
 
@@ -421,7 +422,7 @@ public sealed class FindingTests
     public void The_command_that_finishes_a_downgrade_has_all_of_its_recorded_parameters()
     {
         string recorded = new UpgradeRecord("3.5.16", "v1.33.13", IsDowngrade: true).ToJson();
-        ClusterFacts facts = WithHosts(Healthy, h => h with { Operations = [OperationRecord.Parse(OperationKind.Upgrade, recorded)] });
+        StatusFacts facts = WithHosts(Healthy, h => h with { Operations = [OperationRecord.Parse(OperationKind.Upgrade, recorded)] });
 
         EtcdAction finish = ClusterDiagnosis.Diagnose(facts).Single(f => f.Id == UpgradeUnfinished).Actions[0];
 
@@ -434,7 +435,7 @@ public sealed class FindingTests
     public void An_alarm_of_a_stacked_cluster_is_cleared_and_no_action_names_a_refused_command(string alarm)
     {
         EtcdTopology stacked = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm };
-        ClusterFacts facts = WithHealth(Healthy with { Topology = stacked }, health => health with { Alarms = [alarm] });
+        StatusFacts facts = WithHealth(Healthy with { Topology = stacked }, health => health with { Alarms = [alarm] });
 
         EtcdFinding finding = ClusterDiagnosis.Diagnose(facts).Single(f => f.Id == AlarmActive);
 
@@ -446,7 +447,7 @@ public sealed class FindingTests
     public void A_member_whose_host_has_another_CA_gets_the_CA_before_it_is_repaired()
     {
         PlacedCertificate other = new(Make.Ca().Pem, Make.Now);
-        ClusterFacts facts = WithLastHost(
+        StatusFacts facts = WithLastHost(
             ModelFacts.Of(new([Up, Up, Wiped])),
             host => host with { Certificates = new Dictionary<string, PlacedCertificate> { [KubeadmCertificates.CaName] = other } });
 
@@ -481,7 +482,7 @@ public sealed class FindingTests
     [InlineData(EtcdManager.Systemd, false)]
     public void The_undo_of_a_rollback_is_recommended_only_if_it_would_be_allowed(EtcdManager manager, bool isRecommended)
     {
-        ClusterFacts facts = Healthy with { Topology = Healthy.Topology with { ManagedBy = manager } };
+        StatusFacts facts = Healthy with { Topology = Healthy.Topology with { ManagedBy = manager } };
 
         FollowUp.UndoRollback undo = new("/staging/saved.db", new([]) { MayKeepRevision = true }, "other");
 
@@ -493,7 +494,7 @@ public sealed class FindingTests
     [Fact]
     public void The_undo_of_a_rollback_declares_only_the_members_lost_that_the_operator_has_named()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up with { IsReachable = false }]));
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, Up with { IsReachable = false }]));
         string? Steps(string[] lost)
             => ErrorAdvice.AfterWarnings([new FollowUp.UndoRollback("/s.db", new([]) { LostMembers = lost }, null)], facts)?.ToString();
 
@@ -504,7 +505,7 @@ public sealed class FindingTests
     [Fact]
     public void A_warning_leads_to_the_diagnosis_if_its_command_would_be_refused()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up], Unfinished.CaRotationElsewhere));
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, Up], Unfinished.CaRotationElsewhere));
 
         string? steps = ErrorAdvice.AfterWarnings([new FollowUp.ApplyTopology()], facts)?.ToString();
 
@@ -523,7 +524,7 @@ public sealed class FindingTests
             command, ActionOn(Healthy with { Topology = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm } }),
             StringComparison.Ordinal);
 
-        string ActionOn(ClusterFacts facts)
+        string ActionOn(StatusFacts facts)
         {
             EtcdHostException error = new(id, "infra0", "detail", "command") { Subject = facts.Topology.Members[0] };
             ErrorAdvice.Add(error, ClusterStatus.Of(facts));
@@ -534,7 +535,7 @@ public sealed class FindingTests
     [Fact]
     public void A_member_is_not_advised_to_stop_while_the_cluster_needs_it_for_the_quorum()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
         EtcdHostException error = new(EtcdError.DataDirectoryReplaced, "infra0", 1, "/data") { Subject = facts.Topology.Members[0] };
 
         ErrorAdvice.Add(error, ClusterStatus.Of(facts));
@@ -545,7 +546,7 @@ public sealed class FindingTests
     [Fact]
     public void A_member_that_would_force_a_new_cluster_can_be_replaced_only_by_a_new_host()
     {
-        ClusterFacts facts = WithLastHost(ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Exited }])), host => host with
+        StatusFacts facts = WithLastHost(ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Exited }])), host => host with
         {
             Etcd = host.Etcd with
             {
@@ -590,7 +591,7 @@ public sealed class FindingTests
     {
         EtcdBackupScheduleSettings plain = new() { Copy = new() { Command = "rclone copy \"$BACKUP_DIR\" offsite:etcd" } };
         EtcdBackupScheduleSettings encrypted = plain with { Copy = plain.Copy! with { EncryptionCertificate = "certificate" } };
-        ClusterFacts facts = WithHosts(Healthy, h => h with { AppliedSettings = new(HasCaKey: true, encrypted) });
+        StatusFacts facts = WithHosts(Healthy, h => h with { AppliedSettings = new(HasCaKey: true, encrypted) });
         EtcdTopology stale = facts.Topology with { BackupSchedule = plain };
         facts = facts with
         {
@@ -620,7 +621,7 @@ public sealed class FindingTests
     public void Members_that_panic_on_their_data_are_restored_from_a_backup(string log, bool isDamaged)
     {
         ModelHost exited = Up with { Pod = Pod.Exited };
-        ClusterFacts facts = ModelFacts.Of(new([exited, exited, exited]));
+        StatusFacts facts = ModelFacts.Of(new([exited, exited, exited]));
 
         EtcdAction first = ClusterStatus.Of(WithHosts(facts, h => h with { Log = log })).NextSteps[0];
 
@@ -633,7 +634,7 @@ public sealed class FindingTests
     public void A_service_with_an_expired_certificate_and_its_data_elsewhere_is_not_reported_as_uninstalled()
     {
         DateTimeOffset issued = ModelFacts.Now.AddDays(-2);
-        ClusterFacts facts = WithoutClusterId(EtcdManager.Systemd, h => h with
+        StatusFacts facts = WithoutClusterId(EtcdManager.Systemd, h => h with
         {
             Etcd = h.Etcd with
             {
@@ -657,7 +658,7 @@ public sealed class FindingTests
     [Fact]
     public void A_stopped_service_is_named_with_the_command_that_starts_it()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Own, Pod.NoManifest)]));
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Own, Pod.NoManifest)]));
         facts = WithLastHost(
             facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd } },
             host => host with { Unit = new("etcd.service", "inactive") });
@@ -674,7 +675,7 @@ public sealed class FindingTests
     [InlineData(false, EtcdError.MemberAddressUnreachable)]
     public void The_address_of_a_member_can_be_changed_only_while_it_responds_at_the_old_address(bool responds, EtcdError? expected)
     {
-        ClusterFacts facts = responds ? Healthy : ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Own, Pod.Exited)]));
+        StatusFacts facts = responds ? Healthy : ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Own, Pod.Exited)]));
         EtcdMember member = facts.Topology.Members[2];
 
         Assert.Equal(expected, new ChangeMemberRequest(member, member with { Address = "10.0.1.8" }).OwnRefusal(facts)?.Id);
@@ -696,7 +697,7 @@ public sealed class FindingTests
     public void Members_that_were_each_restored_by_hand_are_separate_clusters_and_are_rolled_back(bool haveSameIds)
     {
         // The members respond with another cluster ID than the topology's.
-        ClusterFacts facts = ModelFacts.Of(
+        StatusFacts facts = ModelFacts.Of(
             new([Up, Up, Up], Workstation: Workstation.OldClusterId),
             h => h with
             {
@@ -722,7 +723,7 @@ public sealed class FindingTests
     [Fact]
     public void The_snapshot_of_an_abandoned_restore_is_not_preferred_to_a_survivor_with_newer_data()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped], Unfinished.RestorePrepared));
+        StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped], Unfinished.RestorePrepared));
         facts = facts with { Snapshots = [new(facts.Snapshots[0].Content with { Sha256 = ModelFacts.RestoredSnapshot })] };
 
         EtcdAction first = ClusterStatus.Of(facts).NextSteps.First(step => step.DataLoss.Length > 0);
@@ -748,7 +749,7 @@ public sealed class FindingTests
     [InlineData(true, EtcdClusterState.Ok)]
     public void An_installed_cluster_that_can_bootstrap_is_degraded_unless_the_topology_wants_that(bool keeps, EtcdClusterState state)
     {
-        ClusterFacts facts = Healthy with
+        StatusFacts facts = Healthy with
         {
             Topology = Healthy.Topology with { KeepBootstrap = keeps },
             Hosts = [.. Healthy.Hosts.Select(host => host with { HasInstallationRun = true })],
@@ -757,7 +758,7 @@ public sealed class FindingTests
         Assert.Equal(state, ClusterStatus.Of(facts).State);
     }
 
-    private static EtcdFinding Problem(ClusterFacts facts, EtcdClusterState expected)
+    private static EtcdFinding Problem(StatusFacts facts, EtcdClusterState expected)
     {
         EtcdClusterStatus status = ClusterStatus.Of(facts);
         Assert.Equal(expected, status.State);

@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
@@ -20,7 +20,7 @@ public sealed class FirstStartTests
     [InlineData($"{Own},infra0=https://10.0.0.7:2380")]
     public void A_malformed_list_is_a_finding_and_no_installation_drops_its_other_hosts(string flag)
     {
-        ClusterFacts facts = NeverStarted(flag);
+        StatusFacts facts = NeverStarted(flag);
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
@@ -39,7 +39,7 @@ public sealed class FirstStartTests
     [Fact]
     public void A_topology_that_the_operator_has_confirmed_replaces_a_malformed_list()
     {
-        ClusterFacts facts = NeverStarted($"{Own},https://10.0.0.7:2380");
+        StatusFacts facts = NeverStarted($"{Own},https://10.0.0.7:2380");
         facts = facts with { Topology = facts.Topology with { MemberListGuessed = false } };
 
         Assert.Null(Install(facts).Refusal(facts));
@@ -61,7 +61,7 @@ public sealed class FirstStartTests
     [Fact]
     public void A_malformed_list_of_a_member_with_data_is_only_a_note()
     {
-        ClusterFacts facts = FactEdits.WithLastHost(
+        StatusFacts facts = FactEdits.WithLastHost(
             FactEdits.Healthy, host => host with { Etcd = FactEdits.WithManifest(host.Etcd, "infra1=https:", "https:") });
 
         EtcdFinding finding = Assert.Single(ClusterStatus.Of(facts).Findings, one => one.Id == EtcdFindingId.ManifestInvalid);
@@ -72,7 +72,7 @@ public sealed class FirstStartTests
     [Fact]
     public void A_quorum_that_lists_the_guessed_members_leaves_only_a_refresh()
     {
-        ClusterFacts facts = FactEdits.Healthy with { Topology = FactEdits.Healthy.Topology with { MemberListGuessed = true } };
+        StatusFacts facts = FactEdits.Healthy with { Topology = FactEdits.Healthy.Topology with { MemberListGuessed = true } };
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
@@ -84,7 +84,7 @@ public sealed class FirstStartTests
     [Fact]
     public void Services_that_have_started_without_data_confirm_no_guess()
     {
-        ClusterFacts facts = FactEdits.Healthy with
+        StatusFacts facts = FactEdits.Healthy with
         {
             Topology = FactEdits.Healthy.Topology with { MemberListGuessed = true, ManagedBy = EtcdManager.Systemd },
             Served = FactEdits.Healthy.Topology.Members.ToDictionary(member => member.Name, _ => new ServedData(KnownRevision.Empty, 0)),
@@ -93,11 +93,11 @@ public sealed class FirstStartTests
         Assert.True(ClusterStatus.Of(facts).Findings.Single(finding => finding.Id == EtcdFindingId.MemberListGuessed).IsProblem);
     }
 
-    private static ChangeRequest Install(ClusterFacts facts) => new(ClusterOperation.Install, facts.Topology.Members);
+    private static ChangeRequest Install(StatusFacts facts) => new(ClusterOperation.Install, facts.Topology.Members);
 
-    private static ClusterFacts NeverStarted(string flag)
+    private static StatusFacts NeverStarted(string flag)
     {
-        ClusterFacts wiped = ModelFacts.Of(new([new(Role.Voter, Data.Empty, Pod.Exited)]), host => host with
+        StatusFacts wiped = ModelFacts.Of(new([new(Role.Voter, Data.Empty, Pod.Exited)]), host => host with
         {
             Records = [],
             Etcd = host.Etcd with { Manifest = host.Etcd.Manifest!.Replace(Own, flag, StringComparison.Ordinal) },

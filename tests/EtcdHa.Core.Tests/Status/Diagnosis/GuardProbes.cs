@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
 
@@ -33,10 +33,10 @@ internal static class GuardProbes
         ClusterOperation.RepairMember, ClusterOperation.ChangeMember, ClusterOperation.Restore,
     ];
 
-    public static IEnumerable<GuardProbe> For(ClusterFacts facts)
+    public static IEnumerable<GuardProbe> For(StatusFacts facts)
         => [.. OnCluster(facts), .. facts.Topology.Members.SelectMany(OnMember), .. Restores(facts)];
 
-    private static IEnumerable<GuardProbe> OnCluster(ClusterFacts facts)
+    private static IEnumerable<GuardProbe> OnCluster(StatusFacts facts)
     {
         IReadOnlyList<EtcdMember> all = facts.Topology.Members;
         foreach (ClusterOperation operation in Enum.GetValues<ClusterOperation>().Except(Derived))
@@ -75,7 +75,7 @@ internal static class GuardProbes
     }
 
     // The operator declares the unreachable hosts lost.
-    private static IEnumerable<GuardProbe> Restores(ClusterFacts facts)
+    private static IEnumerable<GuardProbe> Restores(StatusFacts facts)
     {
         RestoreRequest restore = new([.. facts.Topology.Members.Except(facts.Unreachable)])
         {

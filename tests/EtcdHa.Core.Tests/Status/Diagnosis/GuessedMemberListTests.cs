@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using static EtcdHa.EtcdActionCondition;
 
@@ -10,10 +10,10 @@ namespace EtcdHa.Core.Tests.Status.Diagnosis;
 /// <summary>An import has found only one node, which has no data.</summary>
 public sealed class GuessedMemberListTests
 {
-    private static readonly ClusterFacts Known = ModelFacts.Of(new([new(Role.Voter, Data.Empty, Pod.Exited)]) { IsStacked = true });
-    private static readonly ClusterFacts Guessed = Known with { Topology = Known.Topology with { MemberListGuessed = true } };
+    private static readonly StatusFacts Known = ModelFacts.Of(new([new(Role.Voter, Data.Empty, Pod.Exited)]) { IsStacked = true });
+    private static readonly StatusFacts Guessed = Known with { Topology = Known.Topology with { MemberListGuessed = true } };
     private static readonly ModelHost Wiped = new(Role.Removed, Data.Empty, Pod.Exited);
-    private static readonly ClusterFacts BesideWiped = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped]) { IsStacked = true });
+    private static readonly StatusFacts BesideWiped = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped]) { IsStacked = true });
 
     [Fact]
     public void The_status_claims_no_lost_quorum_and_asks_about_other_nodes_first()
@@ -30,7 +30,7 @@ public sealed class GuessedMemberListTests
     [Fact]
     public void A_single_member_that_follows_another_leader_gets_the_import_from_another_node_and_no_longer_timeout()
     {
-        ClusterFacts alone = ModelFacts.Of(new([new(Role.Voter, Data.Own, Pod.Running)]) { IsStacked = true });
+        StatusFacts alone = ModelFacts.Of(new([new(Role.Voter, Data.Own, Pod.Running)]) { IsStacked = true });
         EtcdQuorumMember member = alone.Quorum.Members[0];
         EtcdEndpointHealth row = member.Health! with { Healthy = false, HasQuorum = null, IsSlow = true, LeaderId = "abc" };
         EtcdQuorum unknown = alone.Quorum with
@@ -38,7 +38,7 @@ public sealed class GuessedMemberListTests
             IsMemberListKnown = false,
             Members = [member with { IsLeader = false, ServingState = EtcdServingState.Unknown, Health = row }],
         };
-        ClusterFacts following = alone.With(alone.View with { Quorum = unknown, Answers = [row], Sides = [], Leader = null });
+        StatusFacts following = alone.With(alone.View with { Quorum = unknown, Answers = [row], Sides = [], Leader = null });
 
         EtcdClusterStatus status = ClusterStatus.Of(following with { Timeout = TimeSpan.FromSeconds(60) });
 
@@ -59,14 +59,14 @@ public sealed class GuessedMemberListTests
     [InlineData(false, 3)]
     public void A_first_node_with_new_data_is_asked_about_other_nodes_before_that_data_is_kept(bool isGuessed, int membersInBackup)
     {
-        ClusterFacts alone = ModelFacts.Of(new([ModelHost.Healthy]) { IsStacked = true });
+        StatusFacts alone = ModelFacts.Of(new([ModelHost.Healthy]) { IsStacked = true });
         SavedSnapshot backup = alone.Snapshots[0];
         EtcdSnapshotMember[] saved = [.. Enumerable.Range(0, membersInBackup).Select(i => new EtcdSnapshotMember($"{i + 1}", $"infra{i}"))];
-        ClusterFacts startedAgain = alone with
+        StatusFacts startedAgain = alone with
         {
             Topology = alone.Topology with { MemberListGuessed = isGuessed },
             Snapshots = [backup with { Content = backup.Content with { Members = saved } }],
-            UidKeys = alone.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, 30)),
+            UidKeys = alone.Data.Keys.ToDictionary(key => key.Key, _ => new UidKey(null, 30)),
         };
 
         EtcdAction keep = ClusterStatus.Of(startedAgain).NextSteps.Single(step => step.Cmdlet == "Confirm-EtcdClusterData");
@@ -79,7 +79,7 @@ public sealed class GuessedMemberListTests
     [Fact]
     public void Wiped_nodes_beside_a_cluster_of_one_are_dropped_only_by_the_refresh_that_ends_the_guess()
     {
-        ClusterFacts facts = BesideWiped with { Topology = BesideWiped.Topology with { MemberListGuessed = true } };
+        StatusFacts facts = BesideWiped with { Topology = BesideWiped.Topology with { MemberListGuessed = true } };
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
@@ -97,16 +97,16 @@ public sealed class GuessedMemberListTests
         Assert.Equal(EtcdError.LocalStateStale, SafetyRules.Refusal(BesideWiped, rollback)?.Id);
         Assert.Equal(
             EtcdError.LocalStateStale,
-            SafetyRules.Refusal(BesideWiped.WithHosts(host => host with { StoredMembers = null }), rollback)?.Id);
+            SafetyRules.Refusal(BesideWiped.WithHosts(host => host.WithMembers(null)), rollback)?.Id);
     }
 
     [Fact]
     public void After_all_nodes_were_wiped_the_restore_is_advised_and_every_other_step_has_a_condition()
     {
-        ClusterFacts facts = BesideWiped.WithHosts(host => host with { StoredMembers = new([], []), Records = [] }) with
+        StatusFacts facts = BesideWiped.WithHosts(host => host.WithMembers(new([], [])) with { Records = [] }) with
         {
             Topology = BesideWiped.Topology with { MemberListGuessed = true },
-            UidKeys = BesideWiped.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, 30)),
+            UidKeys = BesideWiped.Data.Keys.ToDictionary(key => key.Key, _ => new UidKey(null, 30)),
         };
 
         EtcdFinding loss = ClusterStatus.Of(facts).Findings.Single(finding => finding.Id == EtcdFindingId.ClusterDataLost);
@@ -120,10 +120,10 @@ public sealed class GuessedMemberListTests
     [InlineData(false)]
     public void Wiped_nodes_that_were_never_removed_show_a_loss_of_data_without_any_record_or_backup(bool isGuessed)
     {
-        ClusterFacts facts = BesideWiped.WithHosts(host => host with { StoredMembers = new([], []), Records = [] }) with
+        StatusFacts facts = BesideWiped.WithHosts(host => host.WithMembers(new([], [])) with { Records = [] }) with
         {
             Topology = BesideWiped.Topology with { MemberListGuessed = isGuessed },
-            UidKeys = BesideWiped.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, 1_000_000)),
+            UidKeys = BesideWiped.Data.Keys.ToDictionary(key => key.Key, _ => new UidKey(null, 1_000_000)),
             Snapshots = [],
         };
 
@@ -142,7 +142,7 @@ public sealed class GuessedMemberListTests
     public void A_backup_of_a_node_that_has_started_alone_neither_ends_the_finding_nor_counts_as_the_earlier_data()
     {
         SavedSnapshot backup = BesideWiped.Snapshots[0];
-        ClusterFacts facts = NeverRemoved(BesideWiped) with
+        StatusFacts facts = NeverRemoved(BesideWiped) with
         {
             Snapshots = [backup with { Content = backup.Content with { Members = [new("1", "infra0")] } }],
         };
@@ -171,10 +171,10 @@ public sealed class GuessedMemberListTests
     public void Wiped_nodes_are_dropped_only_after_a_question_if_the_database_could_not_be_read(
         bool isGuessed, int reachableHosts, EtcdActionCondition expected)
     {
-        ClusterFacts facts = BesideWiped with
+        StatusFacts facts = BesideWiped with
         {
             Topology = BesideWiped.Topology with { MemberListGuessed = isGuessed },
-            Hosts = [.. BesideWiped.Hosts.Take(reachableHosts).Select(host => host with { StoredMembers = null })],
+            Hosts = [.. BesideWiped.Hosts.Take(reachableHosts).Select(host => host.WithMembers(null))],
         };
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
@@ -191,10 +191,10 @@ public sealed class GuessedMemberListTests
     [InlineData(false)]
     public void Wiped_nodes_are_not_dropped_during_an_unfinished_restore(bool isDatabaseReadable)
     {
-        ClusterFacts facts = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped], Unfinished.RestorePrepared) { IsStacked = true });
+        StatusFacts facts = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped], Unfinished.RestorePrepared) { IsStacked = true });
 
         EtcdClusterStatus status = ClusterStatus.Of(
-            isDatabaseReadable ? NeverRemoved(facts) : facts.WithHosts(host => host with { StoredMembers = null }));
+            isDatabaseReadable ? NeverRemoved(facts) : facts.WithHosts(host => host.WithMembers(null)));
 
         // Without the database, the nodes may have been removed on purpose, so the restore can only be abandoned.
         Assert.NotEmpty(status.NextSteps);
@@ -207,7 +207,7 @@ public sealed class GuessedMemberListTests
     [InlineData(false)]
     public void A_snapshot_without_a_UID_suggests_other_nodes_only_if_it_lists_the_running_members_ID(bool listsId)
     {
-        ClusterFacts alone = ModelFacts.Of(new([ModelHost.Healthy]) { IsStacked = true });
+        StatusFacts alone = ModelFacts.Of(new([ModelHost.Healthy]) { IsStacked = true });
         EtcdSnapshotMember[] saved = [new(listsId ? alone.MemberList![0].Id : "abc", "infra0"), new("def", "infra1")];
         SavedSnapshot plain = new(alone.Snapshots[0].Content with { Members = saved, ClusterUid = null });
 
@@ -219,7 +219,7 @@ public sealed class GuessedMemberListTests
     [Fact]
     public void A_cluster_without_an_ID_counts_as_installed_if_its_host_has_a_record()
     {
-        ClusterFacts wiped = ModelFacts.Of(new([new(Role.Voter, Data.Empty, Pod.Exited)]));
+        StatusFacts wiped = ModelFacts.Of(new([new(Role.Voter, Data.Empty, Pod.Exited)]));
 
         EtcdClusterStatus status = ClusterStatus.Of(wiped with
         {
@@ -241,5 +241,5 @@ public sealed class GuessedMemberListTests
 
     private static bool IsRefresh(EtcdAction step) => step.Command.Contains(" -Refresh", StringComparison.Ordinal);
 
-    private static ClusterFacts NeverRemoved(ClusterFacts facts) => facts.WithHosts(host => host with { StoredMembers = new([], []) });
+    private static StatusFacts NeverRemoved(StatusFacts facts) => facts.WithHosts(host => host.WithMembers(new([], [])));
 }

@@ -1,12 +1,11 @@
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
-using EtcdHa.Core.Tests.Status;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
 
@@ -22,7 +21,7 @@ public sealed partial class HarmTests
     [MemberData(nameof(Hazards))]
     public void No_step_without_a_stated_loss_costs_a_write_or_the_quorum(string name)
     {
-        ClusterFacts facts = HazardCases.All[name]();
+        StatusFacts facts = HazardCases.All[name]();
         IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Diagnose(facts);
 
         Assert.Contains(findings, finding => finding.IsProblem);
@@ -55,9 +54,9 @@ public sealed partial class HarmTests
     [Fact]
     public void An_emptied_cluster_is_stopped_only_if_data_was_lost_and_gets_no_step_that_recreates_objects()
     {
-        ClusterFacts emptied = Casebook.Cases["kubernetes: the cluster was emptied"]();
+        StatusFacts emptied = Casebook.Cases["kubernetes: the cluster was emptied"]();
         ControlPlaneCheck forbidden = Casebook.Cases["kubernetes: the administrator has no permissions"]().ControlPlane[0];
-        ClusterFacts facts = emptied with { ControlPlane = [forbidden with { SetUpAt = emptied.ControlPlane[0].SetUpAt }] };
+        StatusFacts facts = emptied with { ControlPlane = [forbidden with { SetUpAt = emptied.ControlPlane[0].SetUpAt }] };
 
         EtcdAction[] steps = [.. Planner.NextSteps(ClusterDiagnosis.Diagnose(facts))];
 
@@ -68,7 +67,7 @@ public sealed partial class HarmTests
     [Fact]
     public void A_host_of_a_replaced_cluster_is_started_only_if_its_data_is_wanted()
     {
-        ClusterFacts facts = HazardCases.All["hazard: the hosts of a replaced cluster are down"]();
+        StatusFacts facts = HazardCases.All["hazard: the hosts of a replaced cluster are down"]();
 
         EtcdAction[] starts = [.. Planner.NextSteps(ClusterDiagnosis.Diagnose(facts)).Where(step => step.Kind == EtcdActionKind.Reconnect)];
 
@@ -79,7 +78,7 @@ public sealed partial class HarmTests
     [Fact]
     public void A_stopped_kubelet_on_a_host_with_its_own_data_gets_one_plain_command()
     {
-        ClusterFacts facts = Casebook.Stacked(ModelHost.Healthy).WithHosts(h => h with { Etcd = h.Etcd with { IsKubeletRunning = false } });
+        StatusFacts facts = Casebook.Stacked(ModelHost.Healthy).WithHosts(h => h with { Etcd = h.Etcd with { IsKubeletRunning = false } });
 
         EtcdAction step = Assert.Single(Planner.NextSteps(ClusterDiagnosis.Diagnose(facts)));
 
@@ -91,7 +90,7 @@ public sealed partial class HarmTests
     [Fact]
     public void A_port_between_separate_clusters_is_not_opened()
     {
-        ClusterFacts facts = Casebook.Cases["cause: closed peer port on all hosts"]();
+        StatusFacts facts = Casebook.Cases["cause: closed peer port on all hosts"]();
         facts = facts with { ReturnedHosts = [new("10.0.0.9", 2379, "a1")] };
 
         EtcdFinding closed = Assert.Single(ClusterDiagnosis.Diagnose(facts), finding => finding.Id == EtcdFindingId.PortBlocked);
@@ -102,7 +101,7 @@ public sealed partial class HarmTests
     [Fact]
     public void A_restart_of_an_API_server_whose_encryption_configuration_has_changed_states_the_loss()
     {
-        ClusterFacts facts =
+        StatusFacts facts =
             Casebook.Cases["kubernetes: a restart is needed, and the encryption configuration is newer than the API server"]();
 
         Proposal renew = Assert.Single(EffectRule.Apply(
@@ -115,7 +114,7 @@ public sealed partial class HarmTests
     [Fact]
     public void A_stop_of_the_only_etcd_that_has_its_deleted_files_open_states_the_loss()
     {
-        ClusterFacts facts = HazardCases.All["hazard: a copy of the manifest while etcd runs on deleted files"]();
+        StatusFacts facts = HazardCases.All["hazard: a copy of the manifest while etcd runs on deleted files"]();
 
         Proposal stop = Assert.Single(EffectRule.Apply(facts, facts.Commands.StopByHand("Stop etcd.", [facts.Hosts[0]])));
 
@@ -125,7 +124,7 @@ public sealed partial class HarmTests
     [Fact]
     public void The_cmdlet_does_not_start_a_kubelet_that_would_stop_an_etcd_without_a_manifest()
     {
-        ClusterFacts facts = FactEdits.Healthy.WithHosts(host => host with
+        StatusFacts facts = FactEdits.Healthy.WithHosts(host => host with
         {
             Etcd = host.Etcd with { Manifest = null, IsKubeletRunning = false, Own = [host.Etcd.Own[0] with { Container = "c0ffee" }] },
         });
@@ -138,7 +137,7 @@ public sealed partial class HarmTests
     [Fact]
     public void A_stop_moves_every_manifest_of_etcd()
     {
-        ClusterFacts facts = HazardCases.All["hazard: an equal copy of the manifest on all hosts"]();
+        StatusFacts facts = HazardCases.All["hazard: an equal copy of the manifest on all hosts"]();
 
         Proposal stop = Assert.Single(EffectRule.Apply(facts, facts.Commands.StopByHand("Stop etcd.", [facts.Hosts[0]])));
 
@@ -150,7 +149,7 @@ public sealed partial class HarmTests
     [Fact]
     public void Kubeadm_regenerates_a_manifest_only_if_its_configuration_has_the_data_directory_in_use()
     {
-        ClusterFacts facts = Casebook.Stacked(ModelHost.Healthy);
+        StatusFacts facts = Casebook.Stacked(ModelHost.Healthy);
         facts = facts with { Topology = facts.Topology with { DataDir = "/var/lib/etcd-restored" } };
 
         Message advice = new KubeadmInstructions(facts).For(new(ClusterOperation.Install, facts.Topology.Members));
@@ -161,13 +160,13 @@ public sealed partial class HarmTests
 
     private static bool Has(string text, string part) => text.Contains(part, StringComparison.Ordinal);
 
-    private static void Paste(ClusterFacts facts, EtcdAction step)
+    private static void Paste(StatusFacts facts, EtcdAction step)
     {
         string[] commands = [.. step.Instructions.Lines.Select(line => line.Command?.Text).OfType<string>()];
         Assert.DoesNotContain(commands, command => Has(command, "deleterange") || Has(command, "kubeadm reset"));
         Assert.False(facts.ReturnedHosts.Count > 0 && step.Kind == EtcdActionKind.Stop && step.Timing != EtcdActionTiming.Blocked);
         int interrupted = 0;
-        foreach (HostFacts host in facts.Hosts.Where(host => step.Members.Contains(host.Member.Name)))
+        foreach (ExaminedHost host in facts.Hosts.Where(host => step.Members.Contains(host.Member.Name)))
         {
             PastedHost pasted = new(host);
             foreach (string command in commands)
@@ -191,7 +190,7 @@ public sealed partial class HarmTests
     private static partial Regex ManifestPath();
 
     // The writes are in /var/lib/etcd, as it is now.
-    private sealed class PastedHost(HostFacts host)
+    private sealed class PastedHost(ExaminedHost host)
     {
         private readonly Dictionary<string, string?> _manifests =
             new(host.OtherEtcdManifests.ToDictionary(file => file.Path, file => (string?)file.Text))

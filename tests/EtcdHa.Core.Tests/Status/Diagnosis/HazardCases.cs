@@ -1,10 +1,9 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Etcd;
-using EtcdHa.Core.Tests.Status;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Tests.Status.Diagnosis.Casebook;
 using static EtcdHa.Core.Tests.Status.Diagnosis.FactEdits;
 
@@ -20,7 +19,7 @@ internal static class HazardCases
     private static readonly ModelHost Stopped = Up with { Pod = Pod.Stopped };
     private static readonly ModelHost Dead = Exited with { IsReachable = false };
 
-    public static IReadOnlyDictionary<string, Func<ClusterFacts>> All { get; } = new Dictionary<string, Func<ClusterFacts>>
+    public static IReadOnlyDictionary<string, Func<StatusFacts>> All { get; } = new Dictionary<string, Func<StatusFacts>>
     {
         ["hazard: etcd runs from a copy of its manifest"] = () => Edit(Stacked(Up), host => RunningFromCopy(host, OnOldSnapshot)),
         ["hazard: a copy of the manifest has an old data directory"]
@@ -63,10 +62,10 @@ internal static class HazardCases
         ["hazard: services that were declared lost have kept serving"] = () => WithReturnedHosts(Service(External(Up))),
         ["hazard: the hosts of a replaced cluster are down"] = () => Service(
             External(Up, Dead with { Role = Role.Removed }, Dead with { Role = Role.Removed })
-                .WithHosts(host => host with { StoredMembers = new([Healthy.Snapshots[0].Content.Members[0]], []) })),
+                .WithHosts(host => host.WithMembers(new([Healthy.Snapshots[0].Content.Members[0]], [])))),
     };
 
-    private static ClusterFacts Edit(ClusterFacts facts, Func<HostFacts, HostFacts> change) => WithFirstHost(facts, change);
+    private static StatusFacts Edit(StatusFacts facts, Func<ExaminedHost, ExaminedHost> change) => WithFirstHost(facts, change);
 
     private static string OnOldSnapshot(string manifest)
         => manifest.Replace("path: /var/lib/etcd\n", "path: /var/lib/etcd-restored\n", StringComparison.Ordinal);
@@ -78,30 +77,30 @@ internal static class HazardCases
     private static string WithFlag(string manifest, string flag)
         => manifest.Replace("    - etcd\n", $"    - etcd\n    - {flag}\n", StringComparison.Ordinal);
 
-    private static HostFacts Changed(HostFacts host, Func<string, string> edit)
+    private static ExaminedHost Changed(ExaminedHost host, Func<string, string> edit)
         => host with { Etcd = host.Etcd with { Manifest = edit(host.Etcd.Manifest!) } };
 
-    private static HostFacts WithCopy(HostFacts host, string text) => host with { OtherEtcdManifests = [new(Backup, text)] };
+    private static ExaminedHost WithCopy(ExaminedHost host, string text) => host with { OtherEtcdManifests = [new(Backup, text)] };
 
-    private static HostFacts RunningFromCopy(HostFacts host, Func<string, string> edit)
+    private static ExaminedHost RunningFromCopy(ExaminedHost host, Func<string, string> edit)
         => WithCopy(Changed(host, edit), host.Etcd.Manifest!);
 
-    private static HostFacts WithoutKubelet(HostFacts host) => host with { Etcd = host.Etcd with { IsKubeletRunning = false } };
+    private static ExaminedHost WithoutKubelet(ExaminedHost host) => host with { Etcd = host.Etcd with { IsKubeletRunning = false } };
 
-    private static ClusterFacts WithStoppedService(string flag) => Edit(Service(External(Exited, Up, Up)), host => host with
+    private static StatusFacts WithStoppedService(string flag) => Edit(Service(External(Exited, Up, Up)), host => host with
     {
         Etcd = host.Etcd with { Manifest = null },
         Unit = new("etcd.service", "inactive"),
         UnitSettings = EtcdCommandLine.Read([flag], [], []),
     });
 
-    private static HostFacts OnOtherDirectory(HostFacts host)
+    private static ExaminedHost OnOtherDirectory(ExaminedHost host)
     {
         EtcdProcess etcd = host.Etcd.Own[0] with { Container = "c0ffee", UsesOwnData = false, UsesOtherData = true };
         return host with { Data = host.Data with { DatabaseSize = 4096 }, Etcd = Changed(host, OnOldSnapshot).Etcd with { Own = [etcd] } };
     }
 
-    private static HostFacts WithNewerDirectory(HostFacts host)
+    private static ExaminedHost WithNewerDirectory(ExaminedHost host)
     {
         const string Database = "/var/lib/etcd-newer/member/snap/db";
         OtherDatabase newer = new(Database)
@@ -113,14 +112,14 @@ internal static class HazardCases
     }
 
     // An imported cluster has no UID key.
-    private static ClusterFacts WithoutDisk(ClusterFacts facts) => facts.WithHosts(host => host with
+    private static StatusFacts WithoutDisk(StatusFacts facts) => facts.WithHosts(host => host with
     {
         Records = [],
         HasUidKey = null,
         Etcd = host.Etcd with { MissingMount = new("/var/lib/etcd", "/etc/fstab") },
     });
 
-    private static ClusterFacts WithReturnedHosts(ClusterFacts facts)
+    private static StatusFacts WithReturnedHosts(StatusFacts facts)
     {
         LostHost first = new("10.0.0.7", 2379, "a1") { Data = new(317, 290) };
         return facts with { ReturnedHosts = [first, first with { Address = "10.0.0.8" }] };

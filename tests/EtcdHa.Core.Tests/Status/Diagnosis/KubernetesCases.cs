@@ -1,11 +1,12 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Tests.Cluster.Rules;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Documents.StaticPods;
@@ -30,7 +31,7 @@ internal static class KubernetesCases
     private static readonly ApiServerFacts Exited = Running with { Processes = [] };
     private static readonly ApiServerFacts Absent = Exited with { Manifest = null, Text = "" };
 
-    public static IReadOnlyDictionary<string, Func<ClusterFacts>> All { get; } = new Dictionary<string, Func<ClusterFacts>>
+    public static IReadOnlyDictionary<string, Func<StatusFacts>> All { get; } = new Dictionary<string, Func<StatusFacts>>
     {
         ["healthy: before kubeadm init"] = () => With(KubernetesUse.None, Host(Absent, answers: null)),
         ["healthy: behind a load balancer"] = () => With(Used, Host(Running, Behind(isOfCluster: true))),
@@ -165,22 +166,22 @@ internal static class KubernetesCases
     private static ListedObjects Listed(LiveCluster cluster)
         => new() { VolumesAtRisk = 0, UnlistableTypes = [], Forecast = cluster.Forecast() };
 
-    private static ClusterFacts WithBackup(ClusterFacts facts) => facts with { Backups = [DetailedFacts.Backup(facts, 1)] };
+    private static StatusFacts WithBackup(StatusFacts facts) => facts with { Backups = [DetailedFacts.Backup(facts, 1)] };
 
-    private static ClusterFacts Held(ListedObjects objects, ApiServerAnswers? answers = null)
+    private static StatusFacts Held(ListedObjects objects, ApiServerAnswers? answers = null)
         => With(Used, Host(Running, answers ?? Working) with { Stopped = [StoppedControlPlane.Held], Objects = objects });
 
     private static ControlPlaneCheck OnMember(ControlPlaneCheck host)
         => host with { Host = First.Name, Member = First, IsListed = false, Addresses = [First.Address, Address] };
 
-    public static ClusterFacts With(KubernetesUse use, params ControlPlaneCheck[] hosts) => Healthy with
+    public static StatusFacts With(KubernetesUse use, params ControlPlaneCheck[] hosts) => Healthy with
     {
         Topology = Healthy.Topology with { ControlPlane = hosts.Any(host => host.IsListed) ? [new("cp0")] : null },
         Kubernetes = use,
         ControlPlane = hosts,
     };
 
-    private static ClusterFacts TrustingRoot()
+    private static StatusFacts TrustingRoot()
     {
         ControlPlaneCheck server = WithRoot(Host(Running, Working));
         return WithHosts(
@@ -206,10 +207,11 @@ internal static class KubernetesCases
         Findings = [new(state, problem)],
     };
 
-    private static ClusterFacts Logging(params IEnumerable<LogEvent> events)
-        => WithFirstHost(Healthy, host => host with { RecentLog = new([.. events.OrderBy(one => one.Age)], TimeSpan.FromDays(1)) });
+    private static StatusFacts Logging(params IEnumerable<LogEvent> events)
+        => WithFirstHost(
+            Healthy, host => host with { RecentLog = new RecentLog([.. events.OrderBy(one => one.Age)], TimeSpan.FromDays(1)) });
 
-    private static ClusterFacts Killed() => Logging(Restart(40), new(LogEventKind.Ready, TimeSpan.FromSeconds(98)), Restart(100));
+    private static StatusFacts Killed() => Logging(Restart(40), new(LogEventKind.Ready, TimeSpan.FromSeconds(98)), Restart(100));
 
     private static LogEvent Restart(int secondsAgo) => new(LogEventKind.Start, TimeSpan.FromSeconds(secondsAgo)) { IsRestart = true };
 

@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
@@ -62,7 +62,7 @@ public sealed class MigrationFindingTests
     [Fact]
     public void The_unlock_command_includes_the_new_hosts()
     {
-        ClusterFacts facts = Stacked(Move, Up, Up, Up);
+        StatusFacts facts = Stacked(Move, Up, Up, Up);
         var holder = (EtcdRunJournal)System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(typeof(EtcdRunJournal));
 
         EtcdClusterStatus status = ClusterStatus.Of(facts with { Hosts = [.. facts.Hosts.Select(h => h with { LockHolder = holder })] });
@@ -88,9 +88,9 @@ public sealed class MigrationFindingTests
             line => line.Prose.StartsWith("  ok  new0    10.0.1.1  healthy", StringComparison.Ordinal));
     }
 
-    private static ClusterFacts Stacked(OperationRecord? record, params ModelHost[] hosts)
+    private static StatusFacts Stacked(OperationRecord? record, params ModelHost[] hosts)
     {
-        ClusterFacts facts = ModelFacts.Of(new(hosts));
+        StatusFacts facts = ModelFacts.Of(new(hosts));
         EtcdTopology topology = facts.Topology with { ManagedBy = EtcdManager.Kubeadm };
         OperationRecord[] records = record is null ? [] : [record];
         return facts.With(facts.View with { Quorum = facts.Quorum with { Topology = topology } }) with

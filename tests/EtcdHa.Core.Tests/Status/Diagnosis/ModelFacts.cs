@@ -11,6 +11,7 @@ using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
@@ -38,12 +39,12 @@ internal static class ModelFacts
     private static readonly Dictionary<(string, string), PlacedCertificate> ForeignLeaves = Issue(OtherCa, Make.Now);
 
     private static readonly ConcurrentDictionary<(int, Data, bool), EtcdTopology> Topologies = new();
-    private static readonly ConcurrentDictionary<(int, int, Data, Pod, Unfinished, Workstation, bool), HostFacts> Hosts = new();
+    private static readonly ConcurrentDictionary<(int, int, Data, Pod, Unfinished, Workstation, bool), ExaminedHost> Hosts = new();
     private static readonly ConcurrentDictionary<EtcdMember, HostCause> ReadOnlyDisks = new();
 
     /// <param name="model">The true state.</param>
     /// <param name="change">Changes each host in a way that the model cannot express.</param>
-    public static ClusterFacts Of(ModelCluster model, Func<HostFacts, HostFacts>? change = null)
+    public static StatusFacts Of(ModelCluster model, Func<ExaminedHost, ExaminedHost>? change = null)
     {
         EtcdTopology topology = TopologyOf(model, model.Expected);
         int[] reachable = [.. model.Indexes.Where(i => model.Hosts[i].IsReachable)];
@@ -61,30 +62,32 @@ internal static class ModelFacts
             Leaves = model.Workstation == Workstation.OldCertificates ? OldLeaves : Leaves,
         };
         ClusterView view = ViewOf(model, topology);
-        IEnumerable<HostFacts> hosts = reachable.Select(i => WithTrouble(model.Hosts[i], hasBreak, HostOf(model, i) with
+        IEnumerable<ExaminedHost> hosts = reachable.Select(i => WithTrouble(model.Hosts[i], hasBreak, HostOf(model, i) with
         {
             FreeBytes = 10L << 30,
             IsControlPlaneStopped = model.Hosts[i].IsControlPlaneStopped,
             Log = model.IsRejected(i) ? "the member has been permanently removed from the cluster" : "",
-            Position = model.Hosts[i].Data == Data.Empty ? null : new(RevisionOf(model.Hosts[i].Data), 1, 1),
-            StoredMembers = !model.IsServing(i) ? null
-                : new([], [.. model.Indexes.Where(j => WasRemoved(model.Hosts[i].Data, j)).Select(j => $"{j + 1}")]),
+            Database = DatabaseSummary.Unknown with
+            {
+                Position = model.Hosts[i].Data == Data.Empty ? null : new(RevisionOf(model.Hosts[i].Data), 1, 1),
+                Members = !model.IsServing(i) ? null
+                    : new([], [.. model.Indexes.Where(j => WasRemoved(model.Hosts[i].Data, j)).Select(j => $"{j + 1}")]),
+            },
         }));
         EtcdMember[] slow = [.. model.Indexes.Where(i => model.Hosts[i].Trouble == Trouble.Slow).Select(i => Members[i])];
         bool isEmpty = model.Hosts.Any(host => host.RunsEmpty);
-        return new ClusterFacts(topology, staged, [.. hosts.Select(change ?? (host => host))], Now).With(view) with
+        return new StatusFacts(topology, staged, [.. hosts.Select(change ?? (host => host))], Now).With(view) with
         {
-            Comparison = model.Live != model.Expected ? [] :
-            [
-                .. view.Quorum.Members.Where(ClusterView.IsHealthy).Select(m => new EtcdDataComparison
+            Comparison = view.Quorum.Members.Where(m => model.Live == model.Expected && ClusterView.IsHealthy(m))
+                .Select(m => new EtcdDataComparison
                 {
                     Topology = topology,
                     Member = m.Member,
                     Name = m.Name,
                     State = EtcdDataState.Consistent,
                     Revision = RevisionOf(model.Expected),
-                }),
-            ],
+                })
+                .ToList(),
             UidKeys = view.Quorum.Members.Where(m => model.Live == model.Expected && m.ServingState == EtcdServingState.Serving)
                 .ToDictionary(m => m.Member!, _ => isEmpty ? new UidKey(null, FewWrites) : new(Uid, RevisionOf(model.Expected))),
             Snapshots = [Backup(topology, TimelineOf(model, model.Expected), "/prod/backup.db", revision: 50)],
@@ -130,10 +133,10 @@ internal static class ModelFacts
         return checks.FindCauses().Single(cause => cause.Id == EtcdFindingId.DiskReadOnly);
     });
 
-    private static HostFacts WithTrouble(ModelHost model, bool hasBreak, HostFacts host)
+    private static ExaminedHost WithTrouble(ModelHost model, bool hasBreak, ExaminedHost host)
     {
         host = model.RunsEmpty || model.Trouble == Trouble.StartedEmpty
-            ? host with { Position = new(FewWrites, 10, 1), HasUidKey = false }
+            ? host with { Database = host.Summary with { Position = new(FewWrites, 10, 1) }, HasUidKey = false }
             : host with { HasUidKey = hasBreak && host.Position is not null ? true : null };
         if (model.Trouble != Trouble.Unmounted)
         {
@@ -143,7 +146,7 @@ internal static class ModelFacts
         HostEtcd etcd = host.Etcd with { MissingMount = new("/var/lib/etcd", "/etc/fstab") };
         return model.RunsEmpty
             ? host with { Etcd = etcd }
-            : host with { Etcd = etcd with { DataIds = null, Data = new(EtcdDataOwner.None, "") }, Position = null };
+            : host.WithPosition(null) with { Etcd = etcd with { DataIds = null, Data = new(EtcdDataOwner.None, "") } };
     }
 
     // A restore has replaced the older data with the cluster's own.
@@ -182,7 +185,7 @@ internal static class ModelFacts
         return index == 0 ? manifest.Replace("    - --initial-cluster-state=existing\n", "", StringComparison.Ordinal) : manifest;
     }
 
-    private static HostFacts HostOf(ModelCluster model, int index)
+    private static ExaminedHost HostOf(ModelCluster model, int index)
     {
         Pod etcd = model.IsRejected(index) ? Pod.Exited : model.Hosts[index].Pod;
         return Hosts.GetOrAdd(
@@ -190,7 +193,7 @@ internal static class ModelFacts
             _ => Inspect(model, index, etcd));
     }
 
-    private static HostFacts Inspect(ModelCluster model, int index, Pod etcd)
+    private static ExaminedHost Inspect(ModelCluster model, int index, Pod etcd)
     {
         EtcdMember member = Members[index];
         Data data = model.Hosts[index].Data;
@@ -246,7 +249,7 @@ internal static class ModelFacts
             Unfinished.Repair => [new MemberChangeRecord(MemberAction.Repair, $"infra{size - 1}")],
             _ => [],
         };
-        return new(member, $"ubuntu@{member.Address}", host, certificates, restore, records)
+        return new(new HostFacts(member, $"ubuntu@{member.Address}", host, certificates, restore, records))
         {
             AppliedSettings = new(HasCaKey: true, null),
             Records = [new(TimelineOf(model, data), data == Data.Foreign ? OtherUid : Uid, Revision: 2)],

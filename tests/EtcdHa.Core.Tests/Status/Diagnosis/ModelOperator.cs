@@ -1,8 +1,8 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Status.Facts;
 using Xunit.Sdk;
 using static EtcdHa.Core.Cluster.Rules.ClusterOperation;
 
@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Tests.Status.Diagnosis;
 /// Runs a recommended action on a <see cref="ModelCluster"/>. The test fails if the operation refuses the command, if the model shows that
 /// etcd cannot do it, or if the action discards the newest data.
 /// </summary>
-internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
+internal sealed class ModelOperator(ModelCluster model, StatusFacts facts)
 {
     public bool AllHold(EtcdFinding finding, EtcdActionCondition conditions, bool hostsReturn)
         => Enum.GetValues<EtcdActionCondition>().Where(one => conditions.HasFlag(one)).All(one => Holds(finding, one, hostsReturn));

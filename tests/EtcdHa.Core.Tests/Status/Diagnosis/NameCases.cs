@@ -1,7 +1,7 @@
 using EtcdHa.Core.Cluster.Causes;
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Tests.Status.Diagnosis.Casebook;
 
@@ -18,7 +18,7 @@ internal static class NameCases
     private static readonly ModelHost Up = ModelHost.Healthy;
     private static readonly ModelHost Gone = Up with { Pod = Pod.Exited, IsReachable = false };
 
-    public static IReadOnlyDictionary<string, Func<ClusterFacts>> All { get; } = new Dictionary<string, Func<ClusterFacts>>
+    public static IReadOnlyDictionary<string, Func<StatusFacts>> All { get; } = new Dictionary<string, Func<StatusFacts>>
     {
         ["name: a stale record"] = () => Search(CutOff(), Stale),
         ["name: no record"] = () => Search(CutOff(), "name|infra2|"),
@@ -32,26 +32,26 @@ internal static class NameCases
         ["name: a stale record stops an API server"] = () => OnControlPlane(works: false),
     };
 
-    private static ClusterFacts CutOff()
+    private static StatusFacts CutOff()
         => Named(FactEdits.WithLastHost(External(Up, Up, Up with { Pod = Pod.Exited }), _ => FactEdits.Healthy.Hosts[^1]));
 
-    private static ClusterFacts Unreached() => Named(External(Up, Up, Gone), new("infra2"));
+    private static StatusFacts Unreached() => Named(External(Up, Up, Gone), new("infra2"));
 
-    private static ClusterFacts Replacing()
+    private static StatusFacts Replacing()
     {
-        ClusterFacts facts = Named(External(Up, Up, Up with { Role = Role.Learner, Pod = Pod.Exited, IsReachable = false }));
+        StatusFacts facts = Named(External(Up, Up, Up with { Role = Role.Learner, Pod = Pod.Exited, IsReachable = false }));
         var record = new MemberChangeRecord(MemberAction.Repair, "infra2", "10.0.0.9");
         return FactEdits.WithHosts(facts, host => host with { Operations = [record] });
     }
 
-    private static ClusterFacts Search(ClusterFacts facts, string lookup)
+    private static StatusFacts Search(StatusFacts facts, string lookup)
     {
         RecordedAnswers answers = RecordedAnswers.Load("rejected-peer-certificate-and-no-ca-key").With("etcd-log", null)
             .With("reach-self", $"1|Connection refused\n{lookup}");
         return facts with { Causes = answers.Replay(facts) };
     }
 
-    private static ClusterFacts OnControlPlane(bool works)
+    private static StatusFacts OnControlPlane(bool works)
     {
         NamedEndpoint name = new(FactEdits.Healthy.Topology.Members[2], "infra2", 2379);
         ApiServerAnswers answers = new([new("https://infra2:2379", name.Member) { Error = works ? null : "no answer within 5 s" }])
@@ -62,7 +62,7 @@ internal static class NameCases
         return KubernetesCases.With(KubernetesCases.Idle, KubernetesCases.Host(KubernetesCases.Running, answers));
     }
 
-    private static ClusterFacts Named(ClusterFacts facts, EtcdSshTarget? ssh = null)
+    private static StatusFacts Named(StatusFacts facts, EtcdSshTarget? ssh = null)
     {
         EtcdMember named = facts.Topology.Members[2] with { DnsName = "infra2", Ssh = ssh };
         EtcdTopology topology = facts.Topology with { Members = [.. facts.Topology.Members.Take(2), named] };
@@ -72,7 +72,7 @@ internal static class NameCases
             PeerUrls = ["https://infra2:2380"],
             Health = entry.Health is null ? null : entry.Health with { Member = named },
         });
-        ClusterFacts renamed = facts with
+        StatusFacts renamed = facts with
         {
             Topology = topology,
             Staged = facts.Staged with { Topology = topology },

@@ -1,9 +1,9 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.ControlPlane;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Documents.Pki;
 
@@ -23,7 +23,7 @@ public sealed class OtherToolFindingTests
     {
         const string Panic =
             "failed to recover v3 backend from snapshot: failed to find database snapshot file (snap: snapshot file doesn't exist)";
-        ClusterFacts facts = Stacked([Exited], host => host with { Log = Panic });
+        StatusFacts facts = Stacked([Exited], host => host with { Log = Panic });
 
         EtcdAction first = Steps(facts)[0];
 
@@ -34,7 +34,7 @@ public sealed class OtherToolFindingTests
     [Fact]
     public void A_full_database_is_recovered_and_the_quota_is_raised_with_kubeadm()
     {
-        ClusterFacts facts = Stacked([Up, Up, Up]);
+        StatusFacts facts = Stacked([Up, Up, Up]);
         EtcdQuorumMember[] full = [.. facts.Quorum.Members.Select(m => m with { Health = m.Health! with { Alarms = ["NOSPACE"] } })];
 
         IReadOnlyList<EtcdAction> steps = Steps(facts.With(facts.View with { Quorum = facts.Quorum with { Members = full } }));
@@ -48,7 +48,7 @@ public sealed class OtherToolFindingTests
     [Fact]
     public void The_member_of_a_dead_node_is_removed_if_the_node_is_gone()
     {
-        ClusterFacts facts = Stacked([Up, Up, Dead]);
+        StatusFacts facts = Stacked([Up, Up, Dead]);
 
         IReadOnlyList<EtcdAction> steps = Steps(facts);
 
@@ -60,7 +60,7 @@ public sealed class OtherToolFindingTests
     [Fact]
     public void Nodes_that_were_each_restored_by_hand_are_rolled_back()
     {
-        ClusterFacts facts = ModelFacts.Of(
+        StatusFacts facts = ModelFacts.Of(
             new ModelCluster([Up, Up, Up], Workstation: Workstation.OldClusterId).Stacked(),
             host => host with { Etcd = host.Etcd with { DataIds = host.Etcd.DataIds!.Value with { MemberId = 1 } } });
 
@@ -84,7 +84,7 @@ public sealed class OtherToolFindingTests
     [Fact]
     public void A_better_backup_on_a_node_is_downloaded_before_the_restore()
     {
-        ClusterFacts facts = Stacked([Wiped, Wiped, Wiped]);
+        StatusFacts facts = Stacked([Wiped, Wiped, Wiped]);
         ScheduledBackup scheduled = new("/backups/c.db", facts.Topology.ClusterId!, default, 70) { Uid = ModelFacts.Uid, HasUidKey = true };
 
         IReadOnlyList<EtcdAction> steps = Steps(Stacked([Wiped, Wiped, Wiped], host => host with { Backups = [scheduled] }));
@@ -99,7 +99,7 @@ public sealed class OtherToolFindingTests
     [Fact]
     public void The_kubelet_of_a_node_without_data_is_started_only_after_the_manifest_is_moved_away()
     {
-        ClusterFacts facts = Stacked([Wiped], host => host with { Etcd = host.Etcd with { IsKubeletRunning = false } });
+        StatusFacts facts = Stacked([Wiped], host => host with { Etcd = host.Etcd with { IsKubeletRunning = false } });
 
         Wording.Mentions(
             Assert.Single(Steps(facts)).Description, $"{MemberItems.StoppedManifestPath}'\n      sudo systemctl start kubelet");
@@ -110,7 +110,7 @@ public sealed class OtherToolFindingTests
     {
         Dictionary<string, PlacedCertificate> other = new() { [KubeadmCertificates.CaName] = new(Make.Ca().Pem, Make.Now) };
 
-        ClusterFacts facts = Stacked(
+        StatusFacts facts = Stacked(
             [Up, Up, Wiped with { Pod = Pod.NoManifest }], host => host.ClusterId is null ? host with { Certificates = other } : host);
 
         Assert.Equal("Remove-EtcdMember", Assert.Single(Steps(facts)).Cmdlet);
@@ -130,12 +130,12 @@ public sealed class OtherToolFindingTests
     [InlineData(EtcdDataState.NoMajority, false)]
     public void A_service_without_data_joins_again_only_if_the_others_agree_on_the_data(EtcdDataState state, bool joins)
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
 
         IReadOnlyList<EtcdAction> steps = Steps(facts with
         {
             Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd },
-            Comparison = [.. facts.Comparison.Select(row => row with { State = state })],
+            Comparison = facts.Data.Compared.Select(row => row with { State = state }).ToList(),
         });
 
         Assert.Equal(joins, steps.Any(step => step.Description.Contains("member add infra2", StringComparison.Ordinal)));
@@ -147,7 +147,7 @@ public sealed class OtherToolFindingTests
     public void A_rollback_promises_a_snapshot_of_the_present_data_only_if_it_takes_one(EtcdManager manager, string promise)
     {
         ModelHost empty = Up with { Trouble = Trouble.StartedEmpty };
-        ClusterFacts facts = ModelFacts.Of(new([empty, empty, empty]));
+        StatusFacts facts = ModelFacts.Of(new([empty, empty, empty]));
 
         IReadOnlyList<EtcdAction> steps = Steps(facts with { Topology = facts.Topology with { ManagedBy = manager } });
 
@@ -159,7 +159,7 @@ public sealed class OtherToolFindingTests
     [InlineData(false)]
     public void A_guessed_list_of_services_needs_a_new_import_if_a_refresh_would_find_no_data(bool isDataFound)
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up]), host => isDataFound ? host : host with { Etcd = host.Etcd with { DataIds = null } });
+        StatusFacts facts = ModelFacts.Of(new([Up]), host => isDataFound ? host : host with { Etcd = host.Etcd with { DataIds = null } });
 
         IReadOnlyList<EtcdAction> steps =
             Steps(facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd, MemberListGuessed = true } });
@@ -168,8 +168,8 @@ public sealed class OtherToolFindingTests
         Assert.Equal(!isDataFound, steps.Any(step => step.Description.Contains("again into a new folder", StringComparison.Ordinal)));
     }
 
-    private static ClusterFacts Stacked(ModelHost[] hosts, Func<HostFacts, HostFacts>? change = null)
+    private static StatusFacts Stacked(ModelHost[] hosts, Func<ExaminedHost, ExaminedHost>? change = null)
         => ModelFacts.Of(new ModelCluster(hosts).Stacked(), change);
 
-    private static IReadOnlyList<EtcdAction> Steps(ClusterFacts facts) => ClusterStatus.Of(facts).NextSteps;
+    private static IReadOnlyList<EtcdAction> Steps(StatusFacts facts) => ClusterStatus.Of(facts).NextSteps;
 }

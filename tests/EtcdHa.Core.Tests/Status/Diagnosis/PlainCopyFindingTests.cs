@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using static EtcdHa.Core.Tests.Status.Diagnosis.FactEdits;
 
@@ -12,7 +12,7 @@ public sealed class PlainCopyFindingTests
     public void The_status_names_plain_copies_and_stays_Ok(string? certificate, int expected)
     {
         EtcdBackupScheduleSettings schedule = new() { Copy = new() { Command = "rclone", EncryptionCertificate = certificate } };
-        ClusterFacts facts = WithHosts(Healthy, host => host with { AppliedSettings = host.AppliedSettings with { Schedule = schedule } });
+        StatusFacts facts = WithHosts(Healthy, host => host with { AppliedSettings = host.AppliedSettings with { Schedule = schedule } });
 
         EtcdClusterStatus status = ClusterStatus.Of(facts with { Topology = facts.Topology with { BackupSchedule = schedule } });
 

@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using static EtcdHa.Core.Tests.Status.Diagnosis.FactEdits;
 
@@ -10,7 +10,7 @@ public sealed class PlannerTests
     [Fact]
     public void A_rule_that_throws_costs_only_its_own_findings()
     {
-        ClusterFacts facts = Casebook.Cases["member: dead host"]();
+        StatusFacts facts = Casebook.Cases["member: dead host"]();
 
         IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Diagnose(facts, [Throwing, MemberFindings.FindMemberProblems]);
 
@@ -39,7 +39,7 @@ public sealed class PlannerTests
     [Fact]
     public void A_split_without_a_staged_CA_leads_to_the_refresh_that_unblocks_its_restores()
     {
-        ClusterFacts facts = Casebook.Cases["data: every node was restored by hand, and the staging folder has no CA"]();
+        StatusFacts facts = Casebook.Cases["data: every node was restored by hand, and the staging folder has no CA"]();
 
         Assert.Equal(EtcdActionKind.Refresh, Planner.NextSteps(ClusterDiagnosis.Diagnose(facts)).First().Kind);
     }
@@ -47,5 +47,5 @@ public sealed class PlannerTests
     private static Finding Report(EtcdMember member, string evidence, Proposal step)
         => new(EtcdFindingId.SwapEnabled, EtcdFindingSeverity.Warning, member.Name, evidence, step);
 
-    private static IEnumerable<Finding> Throwing(ClusterFacts facts) => throw new InvalidOperationException("the defect");
+    private static IEnumerable<Finding> Throwing(StatusFacts facts) => throw new InvalidOperationException("the defect");
 }

@@ -6,11 +6,11 @@ using System.Text;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Causes;
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Host.Sessions;
+using EtcdHa.Core.Status.Collect;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Tests.Transport.Ssh;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -42,7 +42,7 @@ internal sealed class RecordedAnswers
 
     /// <summary>Searches the hosts of the running lab.</summary>
     /// <param name="facts">They decide which members are examined.</param>
-    public static Task<RecordedAnswers> RecordAsync(ClusterFacts facts)
+    public static Task<RecordedAnswers> RecordAsync(StatusFacts facts)
         => RecordAsync(async connect => Assert.Empty((await SearchAsync(facts, TimeProvider.System, connect)).Failures));
 
     public static Task<RecordedAnswers> RecordApiServerAsync()
@@ -67,7 +67,7 @@ internal sealed class RecordedAnswers
     }
 
     /// <summary>Runs the module's search for causes on the answers.</summary>
-    public FoundCauses Replay(ClusterFacts facts)
+    public FoundCauses Replay(StatusFacts facts)
     {
         // Every answer comes at once, so the search queries one host after another, and one clock can follow them all.
         var clock = new ReplayClock();
@@ -142,7 +142,7 @@ internal sealed class RecordedAnswers
         new FakeSshConnector(target => connect(target.HostName)),
         member => new ResolvedSshTarget(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(5)));
 
-    private static async Task<FoundCauses> SearchAsync(ClusterFacts facts, TimeProvider clock, Func<string, ISshTransport> connect)
+    private static async Task<FoundCauses> SearchAsync(StatusFacts facts, TimeProvider clock, Func<string, ISshTransport> connect)
     {
         await using ClusterHosts hosts = HostsOf(connect);
         return await new CauseReader(facts, hosts, clock).ReadAsync(CancellationToken.None);

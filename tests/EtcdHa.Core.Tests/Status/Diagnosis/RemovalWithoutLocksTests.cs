@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
@@ -16,7 +16,7 @@ public sealed class RemovalWithoutLocksTests
     [Fact]
     public void No_removal_is_printed_if_the_quorum_shows_that_an_unreachable_voter_is_alive()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Dead, Dead]));
+        StatusFacts facts = ModelFacts.Of(new([Up, Dead, Dead]));
         EtcdQuorum healthy = ModelFacts.Of(new([Up, Up, Up])).Quorum;
         IEnumerable<EtcdQuorumMember> cutOff =
             healthy.Members.Zip(facts.Quorum.Members, (listed, seen) => seen with { Id = listed.Id }).Skip(1);
@@ -25,6 +25,6 @@ public sealed class RemovalWithoutLocksTests
         Assert.False(PrintsRemoval(facts));
     }
 
-    private static bool PrintsRemoval(ClusterFacts facts)
+    private static bool PrintsRemoval(StatusFacts facts)
         => ClusterStatus.Of(facts).NextSteps.Any(step => step.Kind == EtcdActionKind.Remove);
 }

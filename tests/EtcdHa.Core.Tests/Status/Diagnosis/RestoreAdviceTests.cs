@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
@@ -17,7 +16,7 @@ public sealed class RestoreAdviceTests
     private static readonly ModelHost Up = ModelHost.Healthy;
     private static readonly ModelHost Exited = Up with { Pod = Pod.Exited };
     private static readonly ModelHost Wiped = new(Role.Voter, Data.Empty, Pod.NoManifest);
-    private static readonly ClusterFacts AllWiped = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
+    private static readonly StatusFacts AllWiped = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
 
     [Theory]
     [InlineData("3.4.26-0", true)]
@@ -48,7 +47,7 @@ public sealed class RestoreAdviceTests
     [Fact]
     public void A_restore_that_lacks_disk_space_is_blocked_and_an_older_backup_does_not_take_its_place()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Wiped, Wiped, Wiped]), host => host with { FreeBytes = 200L << 20 });
+        StatusFacts facts = ModelFacts.Of(new([Wiped, Wiped, Wiped]), host => host with { FreeBytes = 200L << 20 });
         EtcdSnapshot large = facts.Snapshots[0].Content with { DatabaseSize = 1L << 30 };
 
         EtcdAction[] steps = Restores(facts with { Snapshots = [new(large), new(ModelFacts.Snapshot(facts.Topology, "old.db", 20))] });
@@ -60,7 +59,7 @@ public sealed class RestoreAdviceTests
     [Fact]
     public void A_restore_during_a_held_upgrade_needs_the_switch_that_gives_up_the_rollback()
     {
-        ClusterFacts held = ModelFacts.Of(new([Up, Up, Up], Unfinished.UpgradeHoldsLast));
+        StatusFacts held = ModelFacts.Of(new([Up, Up, Up], Unfinished.UpgradeHoldsLast));
         RestoreRequest rollback = new(held.Topology.Members) { RollsBack = true, SnapshotPath = "/prod/backup.db", MayKeepRevision = true };
 
         Assert.Equal("OperationUnfinished", rollback.Refusal(held)?.ErrorId);
@@ -75,8 +74,8 @@ public sealed class RestoreAdviceTests
     [InlineData(false)]
     public void A_member_with_a_damaged_log_may_lose_all_data_only_if_its_database_is_unreadable(bool isReadable)
     {
-        ClusterFacts facts = ModelFacts.Of(
-            new([Exited]), host => host with { Log = "panic: crc mismatch", Position = isReadable ? host.Position : null });
+        StatusFacts facts = ModelFacts.Of(
+            new([Exited]), host => host.WithPosition(isReadable ? host.Position : null) with { Log = "panic: crc mismatch" });
 
         EtcdAction restore = Assert.Single(Steps(facts), step => step.Parameters.ContainsKey("FromMember"));
 
@@ -89,11 +88,11 @@ public sealed class RestoreAdviceTests
     public void A_member_that_has_started_empty_is_stopped_first_unless_the_others_have_the_same_data(long revision, bool isStopped)
     {
         StoredMembers stored = new([new("1", "infra0") { ClientUrls = ["https://10.0.0.6:2379"] }], []);
-        ClusterFacts facts = ModelFacts.Of(new([Up, Exited, Exited]), host => host.Member.Name switch
+        StatusFacts facts = ModelFacts.Of(new([Up, Exited, Exited]), host => host.Member.Name switch
         {
-            "infra0" => host with { Position = new(0, 3, 1) },
-            "infra1" => host with { Position = new(revision, 30, 2), StoredMembers = stored },
-            _ => host with { Position = new(21, 40, 2), StoredMembers = stored },
+            "infra0" => host.WithPosition(new(0, 3, 1)),
+            "infra1" => host.WithPosition(new(revision, 30, 2)).WithMembers(stored),
+            _ => host.WithPosition(new(21, 40, 2)).WithMembers(stored),
         });
 
         IReadOnlyList<EtcdAction> steps = Steps(facts);
@@ -107,9 +106,9 @@ public sealed class RestoreAdviceTests
     [Fact]
     public void A_running_learner_with_the_newest_data_is_the_first_source()
     {
-        ClusterFacts facts = ModelFacts.Of(
+        StatusFacts facts = ModelFacts.Of(
             new([Wiped, Wiped, Exited, Up with { Role = Role.Learner }]),
-            host => host.Member.Name == "infra3" ? host with { Position = new(210, 1, 1) } : host);
+            host => host.Member.Name == "infra3" ? host.WithPosition(new(210, 1, 1)) : host);
         EtcdQuorumMember[] entries =
             [.. facts.Quorum.Members.Select(m => m.IsLearner ? m with { Health = m.Health! with { Healthy = true } } : m)];
 
@@ -122,7 +121,7 @@ public sealed class RestoreAdviceTests
     [Fact]
     public void A_restore_asks_about_other_nodes_if_a_listed_node_has_left_the_control_plane()
     {
-        ClusterFacts facts = ModelFacts.Of(
+        StatusFacts facts = ModelFacts.Of(
             new ModelCluster([Wiped, Wiped, Up]).Stacked(), host => host with { HasLeftControlPlane = host.Member.Name == "infra0" });
 
         IReadOnlyList<EtcdAction> steps = Steps(facts);
@@ -136,7 +135,7 @@ public sealed class RestoreAdviceTests
     public void Certificates_of_a_separate_peer_CA_are_renewed_by_hand()
     {
         string peer = Make.Leaf(Make.Ca(), Make.Profile(KubeadmCertificates.PeerName), Make.Now.AddDays(-350)).Pem;
-        ClusterFacts facts = ModelFacts.Of(new([Up]), host => host with
+        StatusFacts facts = ModelFacts.Of(new([Up]), host => host with
         {
             Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates)
             {
@@ -157,8 +156,8 @@ public sealed class RestoreAdviceTests
     public void The_last_resort_for_intact_members_without_a_quorum_is_a_rollback_to_the_newest_member(bool isStacked)
     {
         ModelCluster model = new([Exited, Exited, Exited]);
-        ClusterFacts facts = ModelFacts.Of(
-            isStacked ? model.Stacked() : model, host => host.Member.Name == "infra1" ? host with { Position = new(201, 1, 1) } : host);
+        StatusFacts facts = ModelFacts.Of(
+            isStacked ? model.Stacked() : model, host => host.Member.Name == "infra1" ? host.WithPosition(new(201, 1, 1)) : host);
 
         IReadOnlyList<EtcdAction> steps = Steps(facts);
 
@@ -174,14 +173,14 @@ public sealed class RestoreAdviceTests
     [Fact]
     public void The_database_of_a_member_with_a_damaged_log_comes_before_an_older_snapshot()
     {
-        ClusterFacts facts = ModelFacts.Of(
+        StatusFacts facts = ModelFacts.Of(
             new([new(Role.Voter, Data.Own, Pod.Exited)]), host => host with { Log = "discovery failed: walpb: crc mismatch" });
 
         Assert.Equal("infra0", Steps(facts)[0].Parameters["FromMember"]);
     }
 
-    private static EtcdAction[] Restores(ClusterFacts facts)
+    private static EtcdAction[] Restores(StatusFacts facts)
         => [.. ClusterDiagnosis.Diagnose(facts).SelectMany(finding => finding.Actions).Where(step => step.Kind == EtcdActionKind.Restore)];
 
-    private static IReadOnlyList<EtcdAction> Steps(ClusterFacts facts) => ClusterStatus.Of(facts).NextSteps;
+    private static IReadOnlyList<EtcdAction> Steps(StatusFacts facts) => ClusterStatus.Of(facts).NextSteps;
 }

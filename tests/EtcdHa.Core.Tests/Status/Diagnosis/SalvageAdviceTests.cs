@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using EtcdHa.Core.Status.Views;
 using static EtcdHa.Core.Tests.Status.Diagnosis.Casebook;
@@ -129,7 +129,7 @@ public sealed class SalvageAdviceTests
     public void The_emptied_data_that_a_restore_has_moved_aside_is_not_offered_again()
     {
         const string MovedAside = "/var/lib/etcd.20261120T031254Z/member/snap/db";
-        ClusterFacts facts = SalvageCases.StoppedAfterRecovery(MovedAside) with { Snapshots = [] };
+        StatusFacts facts = SalvageCases.StoppedAfterRecovery(MovedAside) with { Snapshots = [] };
 
         Assert.DoesNotContain(ClusterStatus.Of(facts).NextSteps, step => step.Description.Contains(MovedAside, StringComparison.Ordinal));
     }

@@ -1,8 +1,7 @@
 using EtcdHa.Core.Cluster.Causes;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Tests.Status;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Tests.Status.Diagnosis.Casebook;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
@@ -31,7 +30,7 @@ internal static class SalvageCases
     private static readonly ModelHost Exited = Up with { Pod = Pod.Exited };
     private static readonly ModelHost Dead = Exited with { IsReachable = false };
 
-    public static IReadOnlyDictionary<string, Func<ClusterFacts>> All { get; } = new Dictionary<string, Func<ClusterFacts>>
+    public static IReadOnlyDictionary<string, Func<StatusFacts>> All { get; } = new Dictionary<string, Func<StatusFacts>>
     {
         ["salvage: no backup"] = () => Damaged(Panicking) with { Snapshots = [] },
         ["salvage: an old backup"] = () => Damaged(Panicking) with { Now = ModelFacts.Now.AddDays(9) },
@@ -50,7 +49,7 @@ internal static class SalvageCases
         ["no salvage: a quorum can start"] = () => Damaged(Logging(Stacked(Exited, Exited, Exited), Panic)),
         ["no salvage: only the log is damaged"] = () => Logging(Stacked(Exited), BadLog) with { Snapshots = [] },
         ["no salvage: the database was not read in time"] = ()
-            => Stacked(Exited).WithHosts(host => host with { Position = null }) with { Snapshots = [] },
+            => Stacked(Exited).WithHosts(host => host.WithPosition(null)) with { Snapshots = [] },
         ["no salvage: the log has added revisions to the salvage"] = () => Salvaged(Damaged(Panicking), revision: 950),
         ["salvage: only the write-ahead log is left"] = () => Damaged(Panicking, revision: 0) with { Snapshots = [] },
         ["salvage: only the write-ahead log is left, and a backup"] = () => Damaged(Panicking, revision: 0),
@@ -81,7 +80,7 @@ internal static class SalvageCases
     };
 
     /// <summary>The operator has recovered from an empty start, and has later stopped the healthy cluster in the same way.</summary>
-    public static ClusterFacts StoppedAfterRecovery(string movedAside) => WithFirstHost(WithCopyFromStop(Stopped), host =>
+    public static StatusFacts StoppedAfterRecovery(string movedAside) => WithFirstHost(WithCopyFromStop(Stopped), host =>
     {
         const string CopiedEarlier = "/root/etcd-copy-1600000000/member/snap/db";
         EtcdSnapshot emptied = host.OtherDatabases[0].Content! with { Revision = 24, ConsistentIndex = 30 };
@@ -96,27 +95,27 @@ internal static class SalvageCases
     });
 
     /// <param name="cause">The name of one of <see cref="CauseCases.Recorded"/>.</param>
-    public static ClusterFacts OlderClusterBehind(string cause) => WithOlderCluster(StoppedBy(cause)) with { Snapshots = [] };
+    public static StatusFacts OlderClusterBehind(string cause) => WithOlderCluster(StoppedBy(cause)) with { Snapshots = [] };
 
     // Moves a recorded cause to a single node.
-    private static ClusterFacts StoppedBy(string cause)
+    private static StatusFacts StoppedBy(string cause)
     {
-        ClusterFacts recorded = CauseCases.All[$"cause: {cause}"]();
+        StatusFacts recorded = CauseCases.All[$"cause: {cause}"]();
         HostCause found = recorded.Causes.Causes[0];
         bool isKubeletRunning = recorded.HostOf(found.Member)!.Etcd.IsKubeletRunning;
-        ClusterFacts facts = Stacked(Exited).WithHosts(host => host with { Etcd = host.Etcd with { IsKubeletRunning = isKubeletRunning } });
+        StatusFacts facts = Stacked(Exited).WithHosts(host => host with { Etcd = host.Etcd with { IsKubeletRunning = isKubeletRunning } });
         EtcdMember member = facts.Topology.Members[0];
         return facts with { Causes = new([found with { Member = member, Stops = [member.Name] }], []) };
     }
 
-    private static ClusterFacts WithNewestSalvaged(ClusterFacts facts)
+    private static StatusFacts WithNewestSalvaged(StatusFacts facts)
     {
         SavedSnapshot saved = Salvaged(facts, facts.Hosts[0].Position!.Revision, "/prod/emptied.db").Snapshots[0];
         EtcdBackup backup = saved.Backup! with { IsNewestOfSeveralClusters = true };
         return facts with { Snapshots = [new(saved.Content, backup), .. facts.Snapshots] };
     }
 
-    private static ClusterFacts WithCopyFromStop(ClusterFacts facts) => WithFirstHost(facts, host =>
+    private static StatusFacts WithCopyFromStop(StatusFacts facts) => WithFirstHost(facts, host =>
     {
         EtcdSnapshot content = facts.Snapshots[0].Content with
         {
@@ -127,23 +126,23 @@ internal static class SalvageCases
         return host with { OtherDatabases = [new(Copied) { WasRead = true, Content = content }] };
     });
 
-    private static ClusterFacts Stopped => Stacked(Up with { Pod = Pod.Stopped });
+    private static StatusFacts Stopped => Stacked(Up with { Pod = Pod.Stopped });
 
     // The step that has stopped etcd has also copied its directory.
-    private static ClusterFacts WithOlderCluster(ClusterFacts facts) => WithFirstHost(facts, host =>
+    private static StatusFacts WithOlderCluster(StatusFacts facts) => WithFirstHost(facts, host =>
     {
         VerifiedDatabase database = new(Damage: null) { ContainsOlderCluster = true, Revision = host.Position!.Revision };
         return host with { Verified = new Dictionary<string, VerifiedDatabase> { [Copied] = database, [Own] = database } };
     });
 
-    private static ClusterFacts Panicking => Logging(Stacked(Exited), Panic);
+    private static StatusFacts Panicking => Logging(Stacked(Exited), Panic);
 
-    private static ClusterFacts Damaged(ClusterFacts facts, long revision = 900, string path = Own) => WithFirstHost(facts, h => h with
+    private static StatusFacts Damaged(StatusFacts facts, long revision = 900, string path = Own) => WithFirstHost(facts, h => h with
     {
         Verified = new Dictionary<string, VerifiedDatabase> { [path] = new("page 7 has the wrong page ID") { Revision = revision } },
     });
 
-    private static ClusterFacts Salvaged(ClusterFacts facts, long revision, string path = "/prod/salvaged.db")
+    private static StatusFacts Salvaged(StatusFacts facts, long revision, string path = "/prod/salvaged.db")
     {
         SavedSnapshot saved = ModelFacts.Backup(facts.Topology, facts.History.Current!, path, revision);
         EtcdSnapshot content = saved.Content with { IsSalvaged = true };

@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Host.Records;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Engine;
 using static EtcdHa.EtcdActionCondition;
@@ -11,7 +12,7 @@ namespace EtcdHa.Core.Tests.Status.Diagnosis;
 /// <summary>The first member leads a cluster of its own. Its member list has no other member.</summary>
 public sealed class SplitTests
 {
-    private static readonly ClusterFacts Healthy = ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy]));
+    private static readonly StatusFacts Healthy = ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy]));
 
     private static EtcdTopology Topology => Healthy.Topology;
 
@@ -20,7 +21,7 @@ public sealed class SplitTests
     [InlineData(false)]
     public async Task A_split_shows_both_sides_and_asks_which_to_keep(bool hasSameId)
     {
-        ClusterFacts facts = await ObserveAsync(hasSameId ? Topology.ClusterId! : "beef", othersHaveQuorum: true);
+        StatusFacts facts = await ObserveAsync(hasSameId ? Topology.ClusterId! : "beef", othersHaveQuorum: true);
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
@@ -36,9 +37,9 @@ public sealed class SplitTests
     [Fact]
     public async Task A_split_after_a_restore_says_which_side_is_restored_and_claims_no_loss()
     {
-        ClusterFacts facts = await ObserveAsync("beef", othersHaveQuorum: true);
+        StatusFacts facts = await ObserveAsync("beef", othersHaveQuorum: true);
         Timeline restored = new Timeline(Topology.ClusterId!).Next("beef", 0, TimelineOrigin.Fork, revision: 150);
-        HostFacts first = facts.Hosts[0] with
+        ExaminedHost first = facts.Hosts[0] with
         {
             Etcd = facts.Hosts[0].Etcd with { DataIds = new(MemberId: 1, ClusterId: 0xbeef) },
             Data = facts.Hosts[0].Data with { Metadata = new(MemberId: 1, ClusterId: 0xbeef) },
@@ -62,7 +63,7 @@ public sealed class SplitTests
     [Fact]
     public async Task A_running_member_that_the_quorum_has_never_removed_is_not_replaced_without_a_question()
     {
-        ClusterFacts facts = await ObserveAsync(Topology.ClusterId!, othersHaveQuorum: false);
+        StatusFacts facts = await ObserveAsync(Topology.ClusterId!, othersHaveQuorum: false);
 
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
 
@@ -76,14 +77,14 @@ public sealed class SplitTests
     [InlineData(new[] { "2", "3" }, false)]
     public async Task Stopped_members_dispute_the_member_list_unless_the_cluster_has_removed_them(string[] removed, bool isDisputed)
     {
-        ClusterFacts facts = await ObserveAsync(new FakeHealth
+        StatusFacts facts = await ObserveAsync(new FakeHealth
         {
             Answers = member => member == Topology.Members[0],
             EditRow = row => row with { ClusterId = Topology.ClusterId },
             EditList = (_, list) => [list[0]],
         });
 
-        facts = facts with { Hosts = [facts.Hosts[0] with { StoredMembers = new([], removed) }, .. facts.Hosts.Skip(1)] };
+        facts = facts with { Hosts = [facts.Hosts[0].WithMembers(new([], removed)), .. facts.Hosts.Skip(1)] };
 
         Assert.Equal(isDisputed, facts.ListVerdict.Is(MemberListDoubt.Disputed));
     }
@@ -91,7 +92,7 @@ public sealed class SplitTests
     [Fact]
     public async Task Starting_an_unreachable_host_comes_before_a_restore_without_it()
     {
-        ClusterFacts facts = await ObserveAsync(Topology.ClusterId!, othersHaveQuorum: false);
+        StatusFacts facts = await ObserveAsync(Topology.ClusterId!, othersHaveQuorum: false);
 
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts with { Hosts = [.. facts.Hosts.Take(2)] }).NextSteps;
 
@@ -102,7 +103,7 @@ public sealed class SplitTests
     [Fact]
     public async Task Unreachable_members_that_were_never_removed_leave_the_topology_only_if_they_are_gone()
     {
-        ClusterFacts facts = await ObserveAsync(new FakeHealth
+        StatusFacts facts = await ObserveAsync(new FakeHealth
         {
             Answers = member => member == Topology.Members[0],
             EditRow = row => row with { ClusterId = Topology.ClusterId, MemberId = "1", LeaderId = "1" },
@@ -114,7 +115,7 @@ public sealed class SplitTests
         Assert.Equal(HostIsGone, Assert.Single(steps, step => step.Cmdlet == "Import-EtcdCluster").Condition);
     }
 
-    private static Task<ClusterFacts> ObserveAsync(string firstId, bool othersHaveQuorum) => ObserveAsync(new FakeHealth
+    private static Task<StatusFacts> ObserveAsync(string firstId, bool othersHaveQuorum) => ObserveAsync(new FakeHealth
     {
         EditRow = row => row.Member == Topology.Members[0]
             ? row with { MemberId = "1", ClusterId = firstId, LeaderId = "1" }
@@ -130,13 +131,13 @@ public sealed class SplitTests
             (member, list) => [.. list.Select((entry, i) => entry with { Id = $"{i + 1}" }).Take(member == Topology.Members[0] ? 1 : 3)],
     });
 
-    private static async Task<ClusterFacts> ObserveAsync(FakeHealth etcd)
+    private static async Task<StatusFacts> ObserveAsync(FakeHealth etcd)
     {
         ClusterView view =
             await new ClusterObserver(Topology, etcd, null, TimeProvider.System).ObserveAsync([], TestContext.Current.CancellationToken);
         return Healthy.With(view) with
         {
-            Comparison = [],
+            Comparison = new NotRequested(),
             Served = new Dictionary<string, ServedData> { ["infra0"] = new(900, 3), ["infra1"] = new(200, 40) },
         };
     }

@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Tests.Status.Diagnosis;
 
@@ -8,11 +8,11 @@ internal static class StatusRules
 {
     public static void Check(EtcdClusterStatus status)
     {
-        Check((ClusterFacts)status.Facts!, status.Findings);
+        Check(StatusFacts.Behind(status)!, status.Findings);
         Assert.True(status.Copies.All(copy => copy.Action is null != (copy.Reason.Length == 0)), "a copy has neither a step nor a reason");
     }
 
-    public static void Check(ClusterFacts facts, IReadOnlyList<EtcdFinding> findings)
+    public static void Check(StatusFacts facts, IReadOnlyList<EtcdFinding> findings)
     {
         foreach (EtcdFinding finding in findings)
         {
@@ -34,7 +34,7 @@ internal static class StatusRules
     }
 
     // Steps under different conditions are answers to a question, and may differ.
-    private static void CheckContradictions(ClusterFacts facts, EtcdAction[] now)
+    private static void CheckContradictions(StatusFacts facts, EtcdAction[] now)
     {
         EtcdActionKind[] exclusive = [EtcdActionKind.Start, EtcdActionKind.Stop, EtcdActionKind.Repair, EtcdActionKind.Remove];
         var fates = from step in now

@@ -1,7 +1,7 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using static EtcdHa.Core.Tests.Status.Diagnosis.Casebook;
 using static EtcdHa.Core.Tests.Status.Diagnosis.FactEdits;
@@ -23,7 +23,7 @@ public sealed class StepPreconditionTests
     [InlineData("3.7.0", true)]
     public void Only_a_recent_etcd_replaces_one_of_five_members_while_another_is_down(string etcd, bool isReady)
     {
-        ClusterFacts facts = Running(etcd, Up, Up, Up, Exited, Exited);
+        StatusFacts facts = Running(etcd, Up, Up, Up, Exited, Exited);
         EtcdMember member = facts.Topology.Members[^1];
 
         Assert.Equal(isReady, new RepairMemberRequest(member, member).WhyNotReady(facts) is null);
@@ -32,7 +32,7 @@ public sealed class StepPreconditionTests
     [Fact]
     public void No_etcd_adds_a_fourth_member_while_one_of_three_is_down()
     {
-        ClusterFacts facts = Running("3.7.0", Up, Up, Exited);
+        StatusFacts facts = Running("3.7.0", Up, Up, Exited);
 
         Assert.NotNull(new AddMemberRequest([], new("infra9", "10.0.0.99")).WhyNotReady(facts));
     }
@@ -40,7 +40,7 @@ public sealed class StepPreconditionTests
     [Fact]
     public void A_learner_that_is_listed_need_not_be_added_again()
     {
-        ClusterFacts facts = External(Up, Up, Up, Exited, Exited with { Role = Role.Learner });
+        StatusFacts facts = External(Up, Up, Up, Exited, Exited with { Role = Role.Learner });
 
         Assert.Null(new AddMemberRequest([], facts.Topology.Members[^1]).WhyNotReady(facts));
     }
@@ -71,12 +71,12 @@ public sealed class StepPreconditionTests
         Assert.Equal(hasCaKey, step.Description.Contains("kubeadm init phase certs", StringComparison.Ordinal));
     }
 
-    private static ClusterFacts Running(string etcd, params ModelHost[] hosts)
+    private static StatusFacts Running(string etcd, params ModelHost[] hosts)
         => WithHealth(External(hosts), row => row.Healthy ? row with { Version = etcd } : row);
 
     private static EtcdFinding ApiServerCertificateFinding(EtcdCertificateState state, bool hasCaKey)
     {
-        ClusterFacts facts = WithHosts(Stacked(Up), host => host with { AppliedSettings = new AppliedSettings(hasCaKey, null) });
+        StatusFacts facts = WithHosts(Stacked(Up), host => host with { AppliedSettings = new AppliedSettings(hasCaKey, null) });
         EtcdCertificateStatus certificate = new()
         {
             Topology = facts.Topology,

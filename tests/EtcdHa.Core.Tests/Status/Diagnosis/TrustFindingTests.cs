@@ -1,10 +1,10 @@
 using System.Text.Json;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Features.Import;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Findings;
 using EtcdHa.Core.Status.Views;
 using EtcdHa.Core.Tests.Documents.Pki;
@@ -52,7 +52,7 @@ public sealed class TrustFindingTests
         Assert.Contains(KubernetesCaTrusted, Ids(Trusting(Own.Pem + Issuing.Pem), Laptops.Pem));
         Assert.Empty(Ids(Trusting(Own.Pem), Laptops.Pem + Issuing.Pem + Root.Pem));
 
-        static IEnumerable<EtcdFindingId> Ids(ClusterFacts facts, string clientCas)
+        static IEnumerable<EtcdFindingId> Ids(StatusFacts facts, string clientCas)
             => Notes(facts with { ControlPlane = [new("cp0", []) { ClientCa = new(clientCas, Make.Now) }] }).Select(note => note.Id);
     }
 
@@ -88,7 +88,7 @@ public sealed class TrustFindingTests
     [Fact]
     public void The_advice_for_an_expiring_company_CA_asks_for_a_new_CA_instead_of_creating_a_self_signed_one()
     {
-        ClusterFacts facts = Trusting(Own.Pem);
+        StatusFacts facts = Trusting(Own.Pem);
         facts = facts with { Now = Make.Now.AddDays(-1) + Make.TenYears, Staged = facts.Staged with { Ca = new(Own.Pem, Make.Now) } };
 
         Proposal rotate = Assert.Single(Assert.Single(CertificateFindings.FindExpiringCertificates(facts)).Steps);
@@ -96,17 +96,17 @@ public sealed class TrustFindingTests
         Assert.Equal(["CertificatePath", "KeyPath"], rotate.Cmdlet!.Arguments.Select(argument => argument.Name));
     }
 
-    private static ClusterFacts Trusting(string cas, string intermediates = "")
+    private static StatusFacts Trusting(string cas, string intermediates = "")
     {
         Dictionary<string, PlacedCertificate> files = new()
         {
             [KubeadmCertificates.CaName] = new(cas, Make.Now),
             [KubeadmCertificates.PeerName] = new(Peer + intermediates, Make.Now),
         };
-        ClusterFacts facts = Healthy with { Staged = Healthy.Staged with { Ca = new(cas, Make.Now) } };
+        StatusFacts facts = Healthy with { Staged = Healthy.Staged with { Ca = new(cas, Make.Now) } };
         return WithHosts(facts, host => host with { Certificates = files });
     }
 
-    private static EtcdFinding[] Notes(ClusterFacts facts)
+    private static EtcdFinding[] Notes(StatusFacts facts)
         => [.. ClusterStatus.Of(facts).Findings.Where(finding => finding.Id is FurtherCaTrusted or KubernetesCaTrusted)];
 }

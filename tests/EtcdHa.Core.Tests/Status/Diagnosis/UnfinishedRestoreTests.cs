@@ -1,9 +1,9 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 using static EtcdHa.EtcdActionCondition;
 
@@ -29,7 +29,7 @@ public sealed class UnfinishedRestoreTests
     [Fact]
     public void The_command_that_puts_a_manifest_back_does_not_replace_one_that_is_there()
     {
-        ClusterFacts facts = ModelFacts.Of(StoppedNodes);
+        StatusFacts facts = ModelFacts.Of(StoppedNodes);
 
         EtcdHaException? refusal = ManagerRule.Refusal(facts, new(ClusterOperation.Install, facts.Topology.Members));
 
@@ -39,7 +39,7 @@ public sealed class UnfinishedRestoreTests
     [Fact]
     public void The_resume_command_has_the_known_snapshot_and_the_recorded_switches()
     {
-        ClusterFacts facts = ModelFacts.Of(StoppedNodes, Recording(record => record with { Switches = RestoreSwitches.SkipHashCheck }));
+        StatusFacts facts = ModelFacts.Of(StoppedNodes, Recording(record => record with { Switches = RestoreSwitches.SkipHashCheck }));
         SavedSnapshot known = new(facts.Snapshots[0].Content with { Sha256 = ModelFacts.RestoredSnapshot });
 
         Assert.EndsWith(
@@ -57,7 +57,7 @@ public sealed class UnfinishedRestoreTests
     [Fact]
     public void An_unfinished_restore_is_a_problem_although_the_cluster_has_a_quorum()
     {
-        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up], Unfinished.RestorePrepared));
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, Up], Unfinished.RestorePrepared));
 
         Assert.Equal(EtcdClusterState.Degraded, ClusterStatus.Of(facts).State);
         Assert.Equal([ChangeIsUnwanted, RestoreIsWanted], Conditions(facts));
@@ -78,7 +78,7 @@ public sealed class UnfinishedRestoreTests
     [InlineData("on-another-workstation.db", "")]
     public void A_rollback_that_has_replaced_the_data_is_undone_with_the_snapshot_that_it_has_saved(string saved, string cmdlet)
     {
-        ClusterFacts facts = ModelFacts.Of(
+        StatusFacts facts = ModelFacts.Of(
             new([Stopped, Stopped, Stopped], Unfinished.RestoreSwapped), Recording(record => record with { UndoSnapshot = saved }));
         SavedSnapshot undo = new(ModelFacts.Snapshot(facts.Topology, Path.Combine(ModelFacts.StagingPath, "undo.db"), revision: 100));
 
@@ -92,7 +92,7 @@ public sealed class UnfinishedRestoreTests
     public void The_undo_prefers_data_that_is_newer_than_its_snapshot_and_otherwise_states_the_writes_that_it_loses()
     {
         const string Database = "/var/lib/etcd.20261124T051951Z/member/snap/db";
-        ClusterFacts facts = ModelFacts.Of(
+        StatusFacts facts = ModelFacts.Of(
             new([Stopped, Stopped, Stopped], Unfinished.RestoreSwapped),
             Recording(record => record with { UndoSnapshot = "undo.db", Revisions = new(149, 150) }));
         SavedSnapshot undo = new(ModelFacts.Snapshot(facts.Topology, Path.Combine(ModelFacts.StagingPath, "undo.db"), revision: 63));
@@ -109,7 +109,7 @@ public sealed class UnfinishedRestoreTests
     [Fact]
     public void The_resume_has_the_path_of_the_snapshot_that_the_staging_folder_remembers()
     {
-        ClusterFacts facts = ModelFacts.Of(StoppedNodes);
+        StatusFacts facts = ModelFacts.Of(StoppedNodes);
         string checksum = facts.Hosts[0].Restore!.SourceId;
 
         EtcdClusterStatus status = ClusterStatus.Of(facts with { Staged = facts.Staged with { RestoreSource = (checksum, "/far/a.db") } });
@@ -129,9 +129,9 @@ public sealed class UnfinishedRestoreTests
             status.NextSteps, step => step.Description.Contains(StoppedControlPlane.RestoreFolder, StringComparison.Ordinal));
     }
 
-    private static Func<HostFacts, HostFacts> Recording(Func<RestoreRecord, RestoreRecord> change)
+    private static Func<ExaminedHost, ExaminedHost> Recording(Func<RestoreRecord, RestoreRecord> change)
         => host => host with { Restore = change(host.Restore!) };
 
-    private static IEnumerable<EtcdActionCondition> Conditions(ClusterFacts facts)
+    private static IEnumerable<EtcdActionCondition> Conditions(StatusFacts facts)
         => ClusterStatus.Of(facts).NextSteps.Select(step => step.Condition);
 }

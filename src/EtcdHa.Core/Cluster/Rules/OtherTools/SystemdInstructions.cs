@@ -200,7 +200,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             + (canBump ? $" --bump-revision {bump} --mark-compacted" : "") + (request.Survivor is null ? "" : " --skip-hash-check");
         IEnumerable<Message> warnings =
             from member in Topology.Members
-            let state = facts.UnreachableStates.GetValueOrDefault(member.Name)
+            let state = RestoreRule.StateOf(facts, member)
             where state != UnreachableState.Gone
             select (Message)RestoreRule.LostMemberWarning(Topology, member, state);
         return Message.Join(

@@ -1,6 +1,5 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Status.Views.Html.Elements;
 
@@ -10,10 +9,10 @@ internal static class BackupsSection
 {
     private const int MaxFiles = 10;
 
-    public static Markup Write(ClusterFacts facts)
+    public static Markup Write(StatusFacts facts)
         => Section("backups", "Backups", Schedule(facts), Files([.. OwnBackups.Of(facts).OrderByDescending(b => b.Time)]));
 
-    private static Markup Schedule(ClusterFacts facts)
+    private static Markup Schedule(StatusFacts facts)
     {
         if (facts.Schedule is not { } schedule)
         {

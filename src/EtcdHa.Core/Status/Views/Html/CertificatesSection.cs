@@ -1,5 +1,5 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Status.Views.Html.Elements;
 
 namespace EtcdHa.Core.Status.Views.Html;
@@ -8,7 +8,7 @@ internal static class CertificatesSection
 {
     private static readonly string[] Heads = ["Certificate", "Subject and SANs", "Serial number", "Valid from", "Valid until"];
 
-    public static Markup Write(ClusterFacts facts)
+    public static Markup Write(StatusFacts facts)
     {
         (string Member, string Name, CertificateDocument Document)[] all = [.. OnHosts(facts)];
         if (all.Length == 0)
@@ -29,7 +29,7 @@ internal static class CertificatesSection
             Table("certificates", Heads, [Group(Heads.Length, Text("CA"), cas), .. members]));
     }
 
-    public static IEnumerable<(string Member, string Name, CertificateDocument Document)> OnHosts(ClusterFacts facts) =>
+    public static IEnumerable<(string Member, string Name, CertificateDocument Document)> OnHosts(StatusFacts facts) =>
         from host in facts.Hosts
         from name in KubeadmCertificates.LeafNames.Prepend(KubeadmCertificates.CaName)
         let document = host.Certificates.GetValueOrDefault(name)?.Document

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Facts;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Status.Views.Html.Elements;
 
 namespace EtcdHa.Core.Status.Views.Html;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Status.Views.Html.Elements;
 
 namespace EtcdHa.Core.Status.Views.Html;
@@ -16,7 +16,7 @@ internal static class MembersSection
     private static readonly string[] HostHeads =
         ["Member", "Host", "kubelet", "Container runtime", "Image and digest"];
 
-    public static Markup Write(ClusterFacts facts) => Markup.Join(
+    public static Markup Write(StatusFacts facts) => Markup.Join(
     [
         Section(
             "health",
@@ -33,9 +33,9 @@ internal static class MembersSection
         Section("hosts", "Hosts", Table("hosts", HostHeads, Body(facts.Topology.Members.Select(member => Host(facts, member))))),
     ]);
 
-    public static EtcdEndpointHealth? HealthOf(ClusterFacts facts, EtcdMember member) => facts.View.Find(member)?.Health;
+    public static EtcdEndpointHealth? HealthOf(StatusFacts facts, EtcdMember member) => facts.View.Find(member)?.Health;
 
-    private static Markup Health(ClusterFacts facts, EtcdMember member)
+    private static Markup Health(StatusFacts facts, EtcdMember member)
     {
         EtcdQuorumMember? entry = facts.View.Find(member);
         if (entry?.Health is not { } health)
@@ -79,7 +79,7 @@ internal static class MembersSection
             Code(health?.ClusterId));
     }
 
-    private static Markup Host(ClusterFacts facts, EtcdMember member)
+    private static Markup Host(StatusFacts facts, EtcdMember member)
     {
         if (facts.HostOf(member) is not { } host)
         {
@@ -100,7 +100,7 @@ internal static class MembersSection
     private static string? StateOf(UnitState? unit)
         => unit?.LoadState == "loaded" ? $"{unit.ActiveState} ({unit.SubState})" : unit?.LoadState;
 
-    private static Markup Runtimes(HostFacts host)
+    private static Markup Runtimes(ExaminedHost host)
     {
         if (host.Kubelet?.Runtimes is not { Count: > 0 } runtimes)
         {

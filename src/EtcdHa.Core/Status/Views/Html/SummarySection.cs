@@ -1,6 +1,6 @@
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Status.Advice;
+using EtcdHa.Core.Status.Facts;
 using static EtcdHa.Core.Status.Views.Html.Elements;
 using static EtcdHa.Core.Status.Views.Html.Markup;
 
@@ -12,7 +12,7 @@ internal static class SummarySection
     private const string NotRequested = "use Get-EtcdCluster -Detailed";
 
     /// <param name="origin">Who created the report, where, and with which module version.</param>
-    public static Markup Write(EtcdClusterStatus status, ClusterFacts facts, string origin)
+    public static Markup Write(EtcdClusterStatus status, StatusFacts facts, string origin)
     {
         IEnumerable<Markup> notes = status.Findings.Where(f => !f.IsProblem).Select(f => Note(AsSentence(f.ToString())));
         return Of($"""
@@ -29,7 +29,7 @@ internal static class SummarySection
             """);
     }
 
-    private static Markup Health(EtcdClusterStatus status, ClusterFacts facts)
+    private static Markup Health(EtcdClusterStatus status, StatusFacts facts)
     {
         bool isChecked = facts.Topology.Members.Any(member => MembersSection.HealthOf(facts, member) is not null);
         string more = isChecked ? StatusSummary.Voters(status.Quorum, facts) : "Not checked; see the reason below";
@@ -42,19 +42,19 @@ internal static class SummarySection
         return Tile(tone, "State", $"{status.State}", more);
     }
 
-    private static Markup Changes(ClusterFacts facts) => facts.Drift?.Steps.Count switch
+    private static Markup Changes(StatusFacts facts) => facts.Drift.OrNull?.Steps.Count switch
     {
-        null => Tile(Tone.Plain, "Pending changes", "Unknown", facts.DriftError ?? facts.Failure ?? NotRequested),
+        null => Tile(Tone.Plain, "Pending changes", "Unknown", facts.Drift.WhyUnknown ?? facts.Failure ?? NotRequested),
         0 => Tile(Tone.Good, "Pending changes", "None", "the hosts match the topology"),
         { } pending => Tile(Tone.Doubtful, "Pending changes", $"{pending}", "the hosts differ from the topology"),
     };
 
-    private static Markup Files(ClusterFacts facts)
+    private static Markup Files(StatusFacts facts)
     {
         EtcdFileCheck[] files = [.. facts.Hosts.SelectMany(host => host.FileChecks)];
         if (files.Length == 0)
         {
-            return Tile(Tone.Doubtful, "Files", "Not inspected", facts.DriftError ?? facts.Failure ?? NotRequested);
+            return Tile(Tone.Doubtful, "Files", "Not inspected", facts.Drift.WhyUnknown ?? facts.Failure ?? NotRequested);
         }
 
         bool hasAllHosts = facts.Hosts.Count == facts.Topology.Members.Count;
@@ -71,7 +71,7 @@ internal static class SummarySection
             : Tile(Tone.Doubtful, "Files", $"{files.Length} valid", where);
     }
 
-    private static Markup Expiry(ClusterFacts facts)
+    private static Markup Expiry(StatusFacts facts)
     {
         const string Name = "First certificate expiry";
         (DateTimeOffset NotAfter, string What)[] all =
@@ -100,7 +100,7 @@ internal static class SummarySection
         return Of($"<div class=\"tile {Class(tone)}\"><p class=\"name\">{name}</p>{shown}<p class=\"more\">{more}</p></div>\n");
     }
 
-    private static Markup Findings(EtcdClusterStatus status, ClusterFacts facts)
+    private static Markup Findings(EtcdClusterStatus status, StatusFacts facts)
     {
         // The image gives the version of a member that does not respond.
         IEnumerable<string> advisories = status.Advisories.Union(

@@ -1,13 +1,13 @@
 using EtcdHa.Core.Cluster.Causes;
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Host.Records;
 
-namespace EtcdHa.Core.Cluster.Facts;
+namespace EtcdHa.Core.Status.Facts;
 
 /// <summary>One control plane host: its API server, its etcd certificates, and what interrupted commands have left there.</summary>
 /// <param name="Host">The name of the host's member; otherwise the host as the topology lists it.</param>
@@ -58,46 +58,11 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
     /// <summary>The types that the API server's log reports as unreadable; empty if it names none, null without such errors.</summary>
     public IReadOnlyList<string>? FailingTypes { get; init; }
 
+    /// <summary>Returns the most complete forecast; null if no API server has listed its types.</summary>
+    public static DeletionForecast? BestForecast(IEnumerable<ControlPlaneCheck> hosts)
+        => hosts.Select(host => host.Objects?.Forecast).OfType<DeletionForecast>().MinBy(forecast => forecast.Unlisted.Count);
+
     public bool IsAmong(IEnumerable<string>? addresses) => addresses?.Intersect(Addresses).Any() == true;
-}
-
-/// <summary>Whether an API server can read the stored objects.</summary>
-internal sealed record ListedObjects
-{
-    /// <summary>The search ends at this many failures, because they then have a common cause, such as a wrong encryption key.</summary>
-    public const int Many = 5;
-
-    public bool HasMany => Unreadable.Count >= Many;
-
-    /// <summary>The number of volumes whose reclaim policy is not Retain; null if they could not be listed.</summary>
-    public int? VolumesAtRisk { get; init; }
-
-    /// <summary>Null without a hold, and if kubectl got no list of the types.</summary>
-    public DeletionForecast? Forecast { get; init; }
-
-    /// <summary>Null if kubectl got no list of the types.</summary>
-    public IReadOnlyList<string>? UnlistableTypes { get; init; }
-
-    /// <summary>The first few objects that the API server cannot decode or decrypt, and those of other hosts that it fails on.</summary>
-    public IReadOnlyList<ObjectKey> Unreadable { get; init; } = [];
-
-    /// <summary>The objects that another API server fails on, and that this one returns. An object in neither list is unknown.</summary>
-    public IReadOnlyList<ObjectKey> Readable { get; init; } = [];
-
-    /// <summary>
-    /// Those of <see cref="Unreadable"/> that are not encrypted, or for which the API server reads another object of the same type with the
-    /// same encryption provider and key name.
-    /// </summary>
-    public IReadOnlyList<ObjectKey> UnreadableDespiteEncryptionKey { get; init; } = [];
-
-    /// <summary>Null if every type can be listed.</summary>
-    public string? Problem => UnlistableTypes switch
-    {
-        null => "kubectl got no list of the resource types",
-        [] => null,
-        _ => $"the API server cannot list {string.Join(", ", UnlistableTypes)}"
-            + (Unreadable.Count > 0 ? $", because it cannot read {string.Join(", ", Unreadable.Select(key => key.Text))}" : ""),
-    };
 }
 
 /// <summary>The answers of one API server. After a bad answer, also the state of each link between the API server and etcd.</summary>
@@ -142,51 +107,4 @@ internal sealed record ApiServerAnswers(IReadOnlyList<ApiServerEndpoint> Endpoin
     public bool UsesCluster => ApiServerEndpoint.UseOf(Endpoints) == EtcdUse.ThisCluster;
 
     public bool IsCacheAhead => UsesCluster && CacheRevision > EtcdRevision;
-}
-
-/// <param name="Member">The member whose client URL this is; null for any other URL, such as that of a load balancer.</param>
-internal sealed record ApiServerEndpoint(string Url, EtcdMember? Member)
-{
-    /// <summary>Null if it is unknown which cluster is behind the URL.</summary>
-    public bool? IsOfCluster { get; init; } = Member is null ? null : true;
-
-    /// <summary>Why a connection from the API server's host failed; null if it worked, or was not tried.</summary>
-    public string? Error { get; init; }
-
-    /// <summary>Whether the endpoint leads to the cluster although it is not a member's URL.</summary>
-    public bool IsLoadBalancer => Member is null && IsOfCluster == true;
-
-    /// <summary>Decides which etcd an API server uses.</summary>
-    /// <param name="worksWithoutCluster">Whether it reads from an etcd, although this cluster is down or has no lease of it.</param>
-    public static EtcdUse UseOf(IReadOnlyList<ApiServerEndpoint> endpoints, bool worksWithoutCluster = false)
-    {
-        if (endpoints.Any(endpoint => endpoint.IsOfCluster == true))
-        {
-            return EtcdUse.ThisCluster;
-        }
-
-        return worksWithoutCluster || endpoints.Any(endpoint => endpoint.IsOfCluster == false) ? EtcdUse.OtherCluster : EtcdUse.Unknown;
-    }
-
-    /// <summary>Returns the URLs that should replace some endpoints. A load balancer is kept, and needs no member beside it.</summary>
-    public static IReadOnlyList<string> DesiredUrls(IReadOnlyList<ApiServerEndpoint> endpoints, EtcdTopology topology)
-    {
-        string[] balancers = [.. endpoints.Where(endpoint => endpoint.IsLoadBalancer).Select(endpoint => endpoint.Url)];
-        bool hasOnlyBalancers = balancers.Length > 0 && balancers.Length == endpoints.Count;
-        bool hasAllMembers = topology.Members.All(member => endpoints.Any(endpoint => endpoint.Member?.Name == member.Name));
-        if (hasOnlyBalancers || (hasAllMembers && endpoints.All(endpoint => endpoint.IsOfCluster == true)))
-        {
-            return [.. endpoints.Select(endpoint => endpoint.Url)];
-        }
-
-        return [.. topology.ClientUrls(), .. balancers];
-    }
-}
-
-/// <summary>Which etcd an API server uses.</summary>
-internal enum EtcdUse
-{
-    Unknown,
-    ThisCluster,
-    OtherCluster,
 }

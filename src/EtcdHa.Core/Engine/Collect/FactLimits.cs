@@ -1,9 +1,10 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Transport.Ssh.Connections;
 
-namespace EtcdHa.Core.Engine;
+namespace EtcdHa.Core.Engine.Collect;
 
-/// <summary>How long <see cref="ClusterFactsReader"/> waits. What has not arrived by then is unknown.</summary>
+/// <summary>How long a <see cref="FactCollector"/> waits. What has not arrived by then is unknown.</summary>
 /// <param name="Cluster">The time for the whole query of one cluster.</param>
 /// <param name="Member">The time in which a member must answer a request.</param>
 /// <param name="Host">The time in which a host that accepts the connection must complete the login and answer.</param>
@@ -12,7 +13,10 @@ internal sealed record FactLimits(TimeSpan Cluster, TimeSpan Member, TimeSpan Ho
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>For a command that changes the cluster. Only the timeouts of the single requests apply.</summary>
-    public static FactLimits None { get; } = new(TimeSpan.FromDays(1), TimeSpan.FromSeconds(5), TimeSpan.FromDays(1));
+    public static FactLimits None { get; } = new(TimeSpan.FromDays(1), TimeSpan.FromSeconds(5), TimeSpan.FromDays(1))
+    {
+        Peer = PeerProbe.Timeout,
+    };
 
     /// <summary>The time in which a host must accept the connection.</summary>
     public TimeSpan SilentHost => Share(SilentHosts.DefaultLimit, most: Cluster / 3, least: Cluster / 6);
@@ -21,7 +25,7 @@ internal sealed record FactLimits(TimeSpan Cluster, TimeSpan Member, TimeSpan Ho
     public TimeSpan SlowMember => Cluster / 6;
 
     /// <summary>The time in which one member's host must reach another member.</summary>
-    public TimeSpan Peer => Member * 0.6;
+    public TimeSpan Peer { get; private init; } = Member * 0.6;
 
     /// <summary>The time for each later request to a member that has answered.</summary>
     public TimeSpan Request => Cluster / 4;
@@ -51,6 +55,20 @@ internal sealed record FactLimits(TimeSpan Cluster, TimeSpan Member, TimeSpan Ho
         catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
         {
             return substitute(e);
+        }
+    }
+
+    /// <summary>Returns the result of a query, or why it has failed.</summary>
+    public static async Task<Fact<T>> TryAsync<T>(Task<T> query, TimeSpan timeout)
+        where T : class
+    {
+        try
+        {
+            return await query;
+        }
+        catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
+        {
+            return new Failed(Describe(e, timeout));
         }
     }
 

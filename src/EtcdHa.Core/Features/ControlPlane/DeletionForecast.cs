@@ -2,7 +2,7 @@ using System.Globalization;
 using EtcdHa.Core.Documents.Snapshots;
 using static EtcdHa.EtcdObjectRiskState;
 
-namespace EtcdHa.Core.Cluster.Facts;
+namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
 /// What Kubernetes' controllers would delete if they started now. It leaves out routine cleanups, such as those of finished Jobs, and
@@ -26,10 +26,6 @@ internal sealed record DeletionForecast(IReadOnlyList<EtcdObjectRisk> Risks, IRe
             .OrderBy(risk => Rank(risk.ResourceType)).ThenBy(risk => risk.State).ThenBy(risk => risk.ToString(), StringComparer.Ordinal);
         return new([.. risks], live.Unlisted);
     }
-
-    /// <summary>Returns the most complete forecast; null if no API server has listed its types.</summary>
-    public static DeletionForecast? Best(IEnumerable<ControlPlaneCheck> hosts)
-        => hosts.Select(host => host.Objects?.Forecast).OfType<DeletionForecast>().MinBy(forecast => forecast.Unlisted.Count);
 
     // A controller can create Pods and ReplicaSets again, and they are the most numerous.
     private static int Rank(string type)

@@ -1,11 +1,12 @@
 using System.Net.Sockets;
-using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
+using EtcdHa.Core.Status.Facts;
 
-namespace EtcdHa.Core.Engine;
+namespace EtcdHa.Core.Status.Collect;
 
 /// <summary>
 /// Finds the lost hosts that serve their old cluster again. It logs in to none of them, and does not wait for a dead one.
@@ -14,23 +15,10 @@ internal sealed class LostHostProbe(EtcdTopology topology, IEtcdClusterClient et
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(2);
 
-    /// <summary>Reads the ID from the member list, which needs neither a quorum nor a role.</summary>
-    public static EtcdCall<string> ReadClusterId(TimeSpan timeout) => new(
-        EtcdError.EtcdMemberListFailed, "member list", timeout,
-        async (connection, limit)
-            => EtcdIds.Hex((await connection.Cluster.MemberListAsync(new(), cancellationToken: limit)).Header.ClusterId));
-
-    /// <param name="inspecting">The hosts and the staging folder, which have the records.</param>
+    /// <param name="facts">The hosts and the staging folder, which have the records.</param>
     /// <param name="reading">The rest of the facts. It takes several round trips, and a live host accepts a connection in one.</param>
-    public async Task<LostHost[]> ReturnedAsync(
-        Task<ClusterFacts> inspecting, Task<ClusterFacts> reading, CancellationToken cancellationToken)
+    public async Task<LostHost[]> ReturnedAsync(StatusFacts facts, Task<StatusFacts> reading, CancellationToken cancellationToken)
     {
-        ClusterFacts facts = await inspecting;
-        if (!facts.Parts.HasFlag(FactParts.Peers))
-        {
-            return [];
-        }
-
         IEnumerable<LostHost> onHosts =
             facts.Members.SelectMany(host => host.LostHosts).Where(lost => facts.Data.IsRestoredSince(lost.ClusterId));
         EtcdMember via = facts.Members.FirstOrDefault()?.Member ?? topology.Members[0];
@@ -41,11 +29,11 @@ internal sealed class LostHostProbe(EtcdTopology topology, IEtcdClusterClient et
         return [.. returned.OfType<LostHost>()];
     }
 
-    private async Task<LostHost?> ProbeAsync(LostHost lost, EtcdMember via, Task<ClusterFacts> reading, CancellationToken cancellationToken)
+    private async Task<LostHost?> ProbeAsync(LostHost lost, EtcdMember via, Task<StatusFacts> reading, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<bool> connecting = topology.ThroughSsh ? Task.FromResult(false) : AcceptsAsync(lost, limit.Token);
-        ClusterFacts facts = await reading;
+        StatusFacts facts = await reading;
         bool needsTunnel = facts.Health.Any(row => row is { Healthy: true, From: not null });
 
         // Another workstation may have added the host again.
@@ -58,7 +46,7 @@ internal sealed class LostHostProbe(EtcdTopology topology, IEtcdClusterClient et
 
         limit.CancelAfter(AnswerTime);
         EtcdMember peer = new(lost.Address, lost.Address) { Ssh = via.SshTargetOrDefault(), ClientPort = lost.ClientPort };
-        if (await etcd.CallAsync(topology, peer, ReadClusterId(AnswerTime), limit.Token) != lost.ClusterId)
+        if (await etcd.CallAsync(topology, peer, UnreachableProbe.ReadClusterId(AnswerTime), limit.Token) != lost.ClusterId)
         {
             return null;
         }

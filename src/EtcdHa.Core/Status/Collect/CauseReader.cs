@@ -1,12 +1,12 @@
 using EtcdHa.Core.Cluster.Causes;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Host.Sessions;
+using EtcdHa.Core.Status.Facts;
 
-namespace EtcdHa.Core.Engine;
+namespace EtcdHa.Core.Status.Collect;
 
-/// <summary>The part of <see cref="ClusterFactsReader"/> that chooses the hosts for a <see cref="CauseSearch"/>.</summary>
-internal sealed class CauseReader(ClusterFacts facts, ClusterHosts hosts, TimeProvider clock)
+/// <summary>The part of <see cref="StatusCollector"/> that chooses the hosts for a <see cref="CauseSearch"/>.</summary>
+internal sealed class CauseReader(StatusFacts facts, ClusterHosts hosts, TimeProvider clock)
 {
     /// <summary>
     /// Runs nothing on a healthy cluster, unless it is stacked or has DNS names, or a member has restarted or does not answer directly.
@@ -29,7 +29,7 @@ internal sealed class CauseReader(ClusterFacts facts, ClusterHosts hosts, TimePr
             Joining = [.. suspects.Where(member => facts.View.Find(member) is { HasStarted: false } or { IsLearner: true })],
             Replacements = replacements,
             Unreachable = [.. facts.Unreachable.Where(member => facts.ReplacementOf(member) is null)],
-            DataMinors = facts.OwnHosts.ToDictionary(host => host.Member, host => host.DataMinor),
+            DataMinors = facts.OwnHosts.ToDictionary(host => host.Member, host => host.Summary.Minor),
         };
         FoundCauses found = await search.RunAsync(suspects, [.. own.Except(suspects)], cancellationToken);
         return found with
@@ -39,7 +39,7 @@ internal sealed class CauseReader(ClusterFacts facts, ClusterHosts hosts, TimePr
         };
     }
 
-    private bool HasRestarted(EtcdMember member) => facts.IsHealthy(member) && facts.HostOf(member)!.RecentLog?.Restarts.Count > 0;
+    private bool HasRestarted(EtcdMember member) => facts.IsHealthy(member) && facts.HostOf(member)!.RecentLog.OrNull?.Restarts.Count > 0;
 
     // Most causes keep etcd from running or from reaching its peers, which a healthy member disproves.
     private bool CanAffectHealthy(HostCause cause, EtcdMember member) => cause.Id switch

@@ -1,4 +1,4 @@
-namespace EtcdHa.Core.Cluster.Facts;
+namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>A resource type that an API server serves.</summary>
 /// <param name="Name">As kubectl accepts it, such as <c>statefulsets.apps</c>.</param>

@@ -1,4 +1,4 @@
-namespace EtcdHa.Core.Cluster.Facts;
+namespace EtcdHa.Core.Status.Facts;
 
 /// <summary>Whether at least one of two members can reach the other on the peer port.</summary>
 /// <param name="IsConnected">Null if the connection could not be tested.</param>

@@ -1,14 +1,16 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Status.Facts;
 
-namespace EtcdHa.Core.Engine;
+namespace EtcdHa.Core.Status.Collect;
 
-/// <summary>The part of <see cref="ClusterFactsReader"/> that tests the network from the members' own hosts.</summary>
+/// <summary>The part of <see cref="StatusCollector"/> that tests the network from the members' own hosts.</summary>
 /// <param name="timeout">The time for one connection.</param>
-internal sealed class PeerChecks(ClusterFacts facts, EtcdClusterClient etcd, TimeSpan timeout)
+internal sealed class PeerChecks(StatusFacts facts, EtcdClusterClient etcd, TimeSpan timeout)
 {
     // A healthy follower is connected to the leader, but may be cut off from the other followers. etcd's metric etcd_network_active_peers
     // is not used, because etcd 3.5 keeps reporting a peer as active if the packets are dropped.
@@ -36,7 +38,7 @@ internal sealed class PeerChecks(ClusterFacts facts, EtcdClusterClient etcd, Tim
             => CanReachAsync(from, to.PeerUrl(facts.Topology), null, cancellationToken);
     }
 
-    /// <inheritdoc cref="ClusterFacts.ListeningUnlisted"/>
+    /// <inheritdoc cref="StatusFacts.ListeningUnlisted"/>
     public async Task<string[]> ListeningUnlistedAsync(CancellationToken cancellationToken)
     {
         if (facts.OwnHosts.FirstOrDefault(host => facts.IsHealthy(host.Member))?.Member is not { } from)
@@ -59,14 +61,14 @@ internal sealed class PeerChecks(ClusterFacts facts, EtcdClusterClient etcd, Tim
         }
     }
 
-    /// <inheritdoc cref="ClusterFacts.PeerUrls"/>
+    /// <inheritdoc cref="StatusFacts.PeerUrls"/>
     public Task<PeerUrlCheck[]> PeerUrlsAsync(CancellationToken cancellationToken) => Task.WhenAll(
         from host in facts.OwnHosts
         let entry = facts.Membership.EntryAt(host.Member)
         where entry is not null && !entry.PeerUrls.Contains(host.Member.PeerUrl(facts.Topology))
         select CheckUrlsAsync(host, entry, cancellationToken));
 
-    private async Task<PeerUrlCheck> CheckUrlsAsync(HostFacts host, EtcdClusterMember entry, CancellationToken cancellationToken)
+    private async Task<PeerUrlCheck> CheckUrlsAsync(ExaminedHost host, EtcdClusterMember entry, CancellationToken cancellationToken)
     {
         EtcdMember member = host.Member;
         if (host.Certificates.GetValueOrDefault(KubeadmCertificates.PeerName) is not { Document: not null } own)
