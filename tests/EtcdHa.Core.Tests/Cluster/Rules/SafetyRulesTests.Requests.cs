@@ -431,7 +431,7 @@ public sealed partial class SafetyRulesTests
             (new RepairMemberRequest(all[0], all[0]), RepairMember, WithData | FactParts.UidKeys | FactParts.Faults),
             (new ChangeMemberRequest(all[0], Fourth), ChangeMember, FactParts.Quorum),
             (new RestoreRequest(all), Restore, FactParts.None),
-            (new KeepDataRequest(all, [], []), Operate, WithData | FactParts.UidKeys),
+            (new KeepDataRequest(all, [], []), Operate, WithData | FactParts.UidKeys | FactParts.Kubernetes),
         ];
 
         Assert.All(table, row => Assert.Equal((row.Operation, row.Needs), (row.Request.Operation, row.Request.Needs)));
