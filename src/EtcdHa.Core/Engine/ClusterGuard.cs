@@ -79,7 +79,7 @@ internal sealed class ClusterGuard(
     {
         if (request.Needs != FactParts.None)
         {
-            Facts = await _collector.RequeryAsync(Facts, request.Needs, cancellationToken);
+            await RequeryAsync(request.Needs, cancellationToken);
 
             // A host whose first login failed must still be locked and inspected if it answers later.
             hosts.Forget();
@@ -182,6 +182,19 @@ internal sealed class ClusterGuard(
         string UidOf(HostFacts host) => host.Identity.Uid ?? ClusterUid.Derive(found.ClusterId!, host.Ca?.Document?.Sha256);
     }
 
+    private bool MayStartOnLostData() => request.StartsMembers && request.Targets.Any(member => LostDataRule.IsDownWithData(Facts, member));
+
+    // The query itself can be the first to show a quorum beside a member that is down.
+    private async Task RequeryAsync(FactParts parts, CancellationToken cancellationToken)
+    {
+        bool readsLostData = MayStartOnLostData();
+        Facts = await _collector.RequeryAsync(Facts, readsLostData ? parts | LostDataRule.Parts : parts, cancellationToken);
+        if (!readsLostData && MayStartOnLostData())
+        {
+            Facts = await _collector.RequeryAsync(Facts, parts | LostDataRule.Parts, cancellationToken);
+        }
+    }
+
     private bool HasRecord(HostFacts host)
         => host.Records.Any(r => r.ClusterId == host.ClusterId && r.Uid == Facts.Identity.Uid && r.Revision > 0 && !r.Timeline.IsOpen);
 
@@ -230,11 +243,9 @@ internal sealed class ClusterGuard(
             Facts = await _collector.ReadAsync(resolved, members, parts, cancellationToken);
         }
 
-        // Only its database shows whether an unhealthy member has data that the others have lost.
-        bool hasUnhealthyTarget = Facts.Members.Any(host => request.IsTarget(host.Member) && !Facts.IsHealthy(host.Member));
-        if (request.StartsMembers && Facts.HasQuorum && hasUnhealthyTarget)
+        if (MayStartOnLostData())
         {
-            Facts = await _collector.RequeryAsync(Facts, FactParts.UidKeys | FactParts.Faults, cancellationToken);
+            await RequeryAsync(FactParts.None, cancellationToken);
         }
 
         _inspectedAt = clock.GetTimestamp();

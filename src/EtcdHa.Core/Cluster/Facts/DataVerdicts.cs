@@ -118,17 +118,18 @@ internal sealed class DataVerdicts(ClusterFacts facts)
     /// <inheritdoc cref="Timeline.IsRestoredSince"/>
     public bool IsRestoredSince(string clusterId) => Timelines.Current?.IsRestoredSince(clusterId) == true;
 
-    /// <summary>Checks whether a member is down and has data that the running members have lost. Its start would mix both.</summary>
+    /// <summary>Checks whether a member is down and may have data that the running members have lost. Its start would mix both.</summary>
     public bool KeepsLostData(EtcdMember member)
     {
-        if (Break is not { } loss || facts.HostOf(member) is not { } host)
+        if (Break is not { } loss || facts.HostOf(member) is not { } host || !facts.Roles.HasOwnData(host))
         {
             return false;
         }
 
-        if (!facts.Roles.HasOwnData(host) || RevisionOf(host) is not { } copy)
+        if (RevisionOf(host) is not { } copy)
         {
-            return false;
+            // A database that could not be read may be intact.
+            return host.Database is Failed;
         }
 
         bool keepsKeyThatClusterLost = copy.HasUidKey == true && !loss.HasOldData;

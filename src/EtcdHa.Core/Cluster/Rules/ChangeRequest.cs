@@ -13,8 +13,8 @@ namespace EtcdHa.Core.Cluster.Rules;
 /// <param name="Targets">The members that the command will change.</param>
 internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
 {
-    /// <summary>What <see cref="DataVerdicts.HasDisputedData"/> needs.</summary>
-    protected const FactParts DataParts = FactParts.Quorum | FactParts.Comparison | FactParts.UidKeys | FactParts.Faults;
+    /// <summary>What <see cref="LostDataRule.RemovalRefusal"/> needs.</summary>
+    protected const FactParts DataParts = FactParts.Quorum | FactParts.Comparison | LostDataRule.Parts;
 
     /// <summary>
     /// -FinishUpgrade: allows removing, replacing or restoring the last member with the old version of an unfinished upgrade. The upgrade

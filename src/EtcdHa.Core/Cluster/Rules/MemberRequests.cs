@@ -83,10 +83,10 @@ internal sealed record UninstallRequest(IReadOnlyList<EtcdMember> Targets, bool 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
         // The way to give up such data is Remove-EtcdMember -AllowDataLoss, which takes the member out of the member list.
-        if (!EndsCluster
-            && Targets.FirstOrDefault(m => facts.Membership.EntryAt(m) is not null && facts.Data.HasDisputedData(m)) is { } disputed)
+        IEnumerable<EtcdMember> listed = EndsCluster ? [] : Targets.Where(member => facts.Membership.EntryAt(member) is not null);
+        if (listed.Select(member => LostDataRule.RemovalRefusal(facts, member)).FirstOrDefault(error => error is not null) is { } refusal)
         {
-            return new EtcdClusterException(EtcdError.MemberDataDisputed, disputed.Name) { Subject = disputed };
+            return refusal;
         }
 
         // A host that fails its own check is left out, and keeps running.

@@ -52,9 +52,7 @@ internal abstract record MembershipRequest(ClusterOperation Operation, IReadOnly
         => new(EtcdError.MemberListMismatch, facts.Topology, difference, facts.Refresh) { Subject = facts.Quorum };
 
     protected EtcdClusterException? DataLossRefusal(ClusterFacts facts, EtcdMember leaving)
-        => !MayLoseData && facts.Data.HasDisputedData(leaving)
-            ? new(EtcdError.MemberDataDisputed, leaving.Name) { Subject = leaving }
-            : null;
+        => MayLoseData ? null : LostDataRule.RemovalRefusal(facts, leaving);
 
     /// <summary>Returns why etcd would not add a member now, after removing any entry that it has (etcdserver: mayAddMember).</summary>
     protected static string? WhyNotAdd(ClusterFacts facts, EtcdMember member)

@@ -61,11 +61,11 @@ internal static class SafetyRules
             }
             : null;
 
-    // The member would apply the others' writes on top of the only copy of the old data.
     private static EtcdClusterException? CheckLostData(ClusterFacts facts, ChangeRequest request)
-        => request.StartsMembers && request.Targets.FirstOrDefault(facts.Data.WouldMixData) is { } member
-            ? new(EtcdError.MemberDataDisputed, member.Name) { Subject = member }
-            : null;
+    {
+        IEnumerable<EtcdMember> started = request.StartsMembers ? request.Targets : [];
+        return started.Select(member => LostDataRule.StartRefusal(facts, member)).FirstOrDefault(refusal => refusal is not null);
+    }
 
     // The quorum guard repeats this check before it stops or starts a member. Checking here lets the command fail before any change.
     private static EtcdHostException? CheckNextStart(ClusterFacts facts, ChangeRequest request)
