@@ -44,6 +44,11 @@ internal sealed record KeepDataRequest(
             };
         }
 
+        if (UnreadRefusal(facts) is { } unread)
+        {
+            return unread;
+        }
+
         // The command does not inspect the control plane hosts, so it accepts all data that they could show to be emptied.
         return BreakIn(facts) is null && EmptiedAt(facts) is null
             ? new EtcdClusterException(EtcdError.DataLossNotFound, topology) { Subject = topology }
@@ -51,4 +56,15 @@ internal sealed record KeepDataRequest(
     }
 
     public override string? WhyNotReady(ClusterFacts facts) => MissingTargets(facts);
+
+    // Without the keys, a break would go unrecorded. Without Kubernetes' objects, only a break could show a loss.
+    private EtcdClusterException? UnreadRefusal(ClusterFacts facts)
+    {
+        if (facts.UidKeys is Failed keys)
+        {
+            return LostDataRule.NotRead(facts.Topology, keys.Reason);
+        }
+
+        return facts.Kubernetes is Failed objects && BreakIn(facts) is null ? LostDataRule.NotRead(facts.Topology, objects.Reason) : null;
+    }
 }
