@@ -38,7 +38,7 @@ internal enum FactParts
     /// <summary>The Kubernetes certificates on the node of each stacked member.</summary>
     Nodes = 1 << 10,
 
-    /// <summary>Without a quorum, what the reachable hosts observe of the unreachable members.</summary>
+    /// <summary>What the reachable hosts observe of the unreachable members.</summary>
     Unreachable = 1 << 11,
 
     /// <summary>No fact. Begins the waits for a leader and for silent members, which the caller's own checks will need.</summary>

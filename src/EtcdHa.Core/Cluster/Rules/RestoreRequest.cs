@@ -119,8 +119,11 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     /// <summary>Returns an error if a member still runs although its host cannot be reached, so that the restore cannot stop it.</summary>
     public EtcdClusterException? AnsweringRefusal(ClusterFacts facts)
     {
-        // A quorum has its own refusal, and a restore that has replaced all data must be able to finish.
-        if (IsCopy || facts.HasQuorum || Pending(facts).Length == 0)
+        // With a quorum, the procedure probes the lost members itself. Another tool's commands check nothing.
+        bool isCheckedLater = facts.HasQuorum && ManagerRule.Allows(facts.Topology, this);
+
+        // A restore that has replaced all data must be able to finish.
+        if (IsCopy || isCheckedLater || Pending(facts).Length == 0)
         {
             return null;
         }

@@ -76,7 +76,10 @@ internal static class RestoreRule
     public static UnreachableState StateOf(ClusterFacts facts, EtcdMember member) => facts.UnreachableStates switch
     {
         IReadOnlyDictionary<string, UnreachableState> states => states.GetValueOrDefault(member.Name),
-        NotRequested or Failed => UnreachableState.Gone,
+
+        // The member has then failed a health check, or the procedure probes it before its first change.
+        NotRequested => UnreachableState.Gone,
+        Failed => UnreachableState.Unchecked,
     };
 
     /// <summary>Returns an error if there are members whose hosts cannot be reached, but whose etcd may run; otherwise null.</summary>

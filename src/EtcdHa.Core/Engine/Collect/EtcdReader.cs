@@ -92,7 +92,9 @@ internal sealed class EtcdReader(EtcdTopology topology, ClusterHosts hosts, IEtc
     public async Task<Fact<IReadOnlyDictionary<string, UnreachableState>>> ProbeUnreachableAsync(
         ClusterFacts facts, FactParts parts, CancellationToken cancellationToken)
     {
-        if (!parts.HasFlag(FactParts.Unreachable) || facts.HasQuorum)
+        // A dead member costs a second timeout, which is not worth it after a health check of all members has found a quorum.
+        bool hasAskedAll = parts.HasFlag(FactParts.Quorum) && facts.HasQuorum;
+        if (!parts.HasFlag(FactParts.Unreachable) || hasAskedAll)
         {
             return new NotRequested();
         }

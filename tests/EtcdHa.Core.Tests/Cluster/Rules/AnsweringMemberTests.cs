@@ -48,6 +48,20 @@ public sealed class AnsweringMemberTests
         }
     }
 
+    [Fact]
+    public void A_printed_rollback_is_refused_while_a_lost_member_answers_although_the_cluster_has_a_quorum()
+    {
+        StatusFacts facts = ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy with { IsReachable = false }]));
+        facts = facts with
+        {
+            Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd },
+            UnreachableStates = new Dictionary<string, UnreachableState> { ["infra2"] = UnreachableState.Answering },
+        };
+        RestoreRequest rollback = new([.. facts.Topology.Members.Take(2)]) { RollsBack = true, LostMembers = ["infra2"] };
+
+        Assert.Equal(Running, rollback.Refusal(facts)?.Id);
+    }
+
     private static StatusFacts Facts(UnreachableState second, EtcdManager manager = EtcdManager.EtcdHa)
     {
         ModelHost exited = ModelHost.Healthy with { Pod = Pod.Exited };
