@@ -26,6 +26,8 @@ internal sealed record FakeHealth : IEtcdClusterClient
     /// <summary>Returns the ID of the cluster that answers at a host that is not a member; null if none does.</summary>
     public Func<string, string?> ClusterAt { get; init; } = _ => null;
 
+    public ServedData? Served { get; init; }
+
     public Func<string[]> Alarms { get; init; } = () => [];
 
     /// <summary>Null if no member reports it.</summary>
@@ -104,8 +106,12 @@ internal sealed record FakeHealth : IEtcdClusterClient
         => Snapshot(destination);
 
     public Task<T> CallAsync<T>(EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)
-        => typeof(T) == typeof(UidKey) ? Task.FromResult((T)(object)Key)
+    {
+        object? answer = typeof(T) == typeof(UidKey) ? Key : Served;
+        return answer?.GetType() == typeof(T)
+            ? Task.FromResult((T)answer)
             : Maintenance(member, call.Name).ContinueWith(_ => default(T)!, TaskScheduler.Default);
+    }
 
     public Task<T> CallFromAsync<T>(
         EtcdTopology topology, EtcdMember from, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)

@@ -146,6 +146,11 @@ internal sealed class FactCollector(
         Task<Fact<IReadOnlyList<EtcdDataComparison>>> comparing =
             _etcd.CompareAsync(facts, parts, options.ComparesVersions, cancellationToken);
         Task<Fact<KubernetesUse>> kubernetes = _etcd.ReadKubernetesAsync(facts, parts, cancellationToken);
+
+        // A quorum confirms a guessed member list only if it has data.
+        Task<Fact<IReadOnlyDictionary<string, ServedData>>> counting = facts is { Topology.MemberListGuessed: true, HasQuorum: true }
+            ? _etcd.CountKeysAsync(facts, cancellationToken)
+            : Task.FromResult(facts.Served);
         IReadOnlyList<HostFacts> explained = parts.HasFlag(FactParts.Faults)
             ? await Task.WhenAll(facts.Hosts.Select(host => _hosts.ExplainAsync(facts, host, cancellationToken)))
             : facts.Hosts;
@@ -154,6 +159,7 @@ internal sealed class FactCollector(
             Hosts = explained,
             Comparison = await comparing,
             Kubernetes = await kubernetes,
+            Served = await counting,
             UnreachableStates = await probing,
         };
     }
