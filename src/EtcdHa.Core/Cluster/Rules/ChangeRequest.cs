@@ -58,7 +58,13 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
     public virtual FactParts Needs => FactParts.None;
 
     /// <summary>Returns what the rules that all operations share need.</summary>
-    public virtual FactParts PartsFor(EtcdTopology topology) => RollsBack ? FactParts.Hosts | FactParts.UidKeys : FactParts.Hosts;
+    public virtual FactParts PartsFor(EtcdTopology topology)
+    {
+        FactParts parts = RollsBack ? FactParts.Hosts | FactParts.UidKeys : FactParts.Hosts;
+
+        // The commands for kubeadm must keep the names in the API server's certificate.
+        return ManagerRule.Allows(topology, this) ? parts : parts | FactParts.Nodes;
+    }
 
     /// <summary>Returns the disruptions whose verdict the plan shows. <see cref="Needs"/> must include the quorum.</summary>
     public virtual IEnumerable<Disruption> Disruptions(ClusterFacts facts) => [];
