@@ -52,11 +52,25 @@ public sealed class CallerTests
         string[] folders =
             ["Cluster.Quorum", "Cluster.History", "Cluster.Facts", "Cluster.Rules", "Status.Facts", "Status.Advice", "Status.Findings"];
 
-        string[] callers = folders.SelectMany(folder => CompiledCode.TypesIn($"EtcdHa.Core.{folder}")).Callers(IsStringSearch);
+        // The commands for other tools decide nothing.
+        string[] callers = folders.SelectMany(folder => CompiledCode.TypesIn($"EtcdHa.Core.{folder}"))
+            .Where(type => type.Name != "SystemdInstructions").Callers(IsStringSearch);
 
         // It reads etcd's gRPC errors.
         Assert.Equal(["AccessFindings"], callers);
     }
+
+    // The others ask what a verdict would be without one host, or for the hosts as a restore will leave them.
+    [Fact]
+    public void Only_the_collectors_fill_the_facts()
+    {
+        string[] callers = CompiledCode.TypesIn("EtcdHa")
+            .Callers(method => method.DeclaringType.Name is "ClusterFacts" or "StatusFacts" && IsSetter(method));
+
+        Assert.Equal(["x"], callers);
+    }
+
+    private static bool IsSetter(MethodMember method) => method.BareName().StartsWith("set_", StringComparison.Ordinal);
 
     private static bool IsTransport(IType type) => type.ImplementedInterfaces.Append(type).Any(each => each.Name == "ISshTransport");
 

@@ -1,11 +1,10 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Host.Records;
 
 namespace EtcdHa.Core.Cluster.History;
 
-/// <summary>One entry of <see cref="ClusterFacts.Copies"/>: a <see cref="HostCopy"/> or a <see cref="FileCopy"/>.</summary>
+/// <summary>One entry of <c>ClusterFacts.Copies</c>: a <see cref="HostCopy"/> or a <see cref="FileCopy"/>.</summary>
 internal abstract record DataCopy(EtcdDataCopyKind Kind, string Path)
 {
     /// <summary>Null if the copy could not be read.</summary>

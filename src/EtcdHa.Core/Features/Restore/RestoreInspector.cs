@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;

@@ -1,9 +1,8 @@
-using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>One execution of a cmdlet that changes hosts. A <see cref="HostSession"/> without a run cannot change its host.</summary>
+/// <summary>One execution of a cmdlet that changes hosts. A <c>HostSession</c> without a run cannot change its host.</summary>
 internal sealed record HostRun(RunIdentity Identity, OperationLog Log)
 {
     public LockTimes Times { get; init; } = LockTimes.Default;

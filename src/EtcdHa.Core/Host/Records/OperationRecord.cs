@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Transport.Shell;
@@ -25,7 +24,7 @@ internal enum OperationKind
 
 /// <summary>
 /// An unfinished operation, as each host records it, so that every workstation can detect an interruption. The file holds the operation's
-/// parameters as JSON. <see cref="ToString"/> builds the command that started it. Restores use <see cref="RestoreRecord"/> instead.
+/// parameters as JSON. <see cref="ToString"/> builds the command that started it. Restores use <c>RestoreRecord</c> instead.
 /// </summary>
 /// <remarks>A record stays on a host that is unreachable when the operation finishes. It therefore counts only if the cluster's state also
 /// shows that the operation is unfinished.</remarks>
