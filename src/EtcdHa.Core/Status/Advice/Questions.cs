@@ -26,7 +26,6 @@ internal static class Questions
     public static readonly Question AddressIsFree = new(Answer.ChangeIsUnwanted, "{0} is still free");
     public static readonly Question OldMembersAreWanted = new(Answer.ChangeIsUnwanted, "you want to keep the old members");
     public static readonly Question OldCaIsWanted = new(Answer.ChangeIsUnwanted, "you want to keep the old CA");
-    public static readonly Question RoleBindingIsMissing = new(Answer.ChangeIsUnwanted, "its role binding is missing");
     public static readonly Question ManifestEditsAreUnwanted = new(Answer.ChangeIsUnwanted, "the differences in the manifest are unwanted");
     public static readonly Question ObjectsAreUnwanted = new(Answer.ChangeIsUnwanted, "you cannot resume, or do not need the objects");
     public static readonly Question RestoreIsUnwanted = new(Answer.ChangeIsUnwanted, "the restore is no longer wanted");

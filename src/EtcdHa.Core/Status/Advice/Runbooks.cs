@@ -108,6 +108,9 @@ internal static class Runbooks
         return "about_EtcdHa_" + (stacked ?? row.Topic);
     }
 
+    /// <summary>Returns the sentence that leads to the remedies for a rare state, in the runbook of its finding.</summary>
+    public static string See(EtcdFindingId id, string section) => $"See \"{section}\" in about_EtcdHa_{Table[id].Topic}.";
+
     /// <param name="Stacked">The topic for stacked etcd; null if it is the same.</param>
     private sealed record Row(string Topic, string? Stacked = null);
 }

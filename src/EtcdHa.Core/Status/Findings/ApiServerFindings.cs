@@ -631,15 +631,9 @@ internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck hos
         return ReportNotReady(
             $"the API server answers, but admin.conf has no permissions: {Answers.Problem}",
             Restart().If(Questions.DataWasReplaced),
-            CreateRoleBinding().If(Questions.RoleBindingIsMissing));
+            Proposals.Manual(
+                Effect.ChangesObjects, "Check its role binding. " + Runbooks.See(ApiServerNotReady, "admin.conf has no permissions")));
     }
-
-    private static Proposal CreateRoleBinding() => Proposals.Shell(
-        "Create it again.", members: [],
-        ShellSteps.Step(
-            Effect.ChangesObjects, "On the host of kubeadm init, run:",
-            $"kubectl --kubeconfig {KubeadmNode.Folder}/super-admin.conf create clusterrolebinding kubeadm:cluster-admins "
-                + "--clusterrole cluster-admin --group kubeadm:cluster-admins"));
 
     private Finding ReportUnknownCause()
     {
@@ -697,7 +691,8 @@ internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck hos
         if (hasOtherEtcd)
         {
             step = step.Discarding(
-                $"access to all objects that only the etcd at {Endpoints} has", Questions.KubernetesNeedsThisData.About(facts.PresentData));
+                $"access to all objects that only the etcd at {Endpoints} has",
+                Questions.KubernetesNeedsThisData.About(facts.PresentData));
         }
 
         return Proposals.IfControlPlane(host, step with { Effects = Effect.StartsControlPlane });

@@ -49,7 +49,7 @@ public sealed class EmptiedClusterTests
 
         Assert.True(facts.IsDataInQuestion);
         Assert.DoesNotContain(
-            ClusterStatus.Of(facts).NextSteps, step => step.Description.Contains("create clusterrolebinding", StringComparison.Ordinal));
+            ClusterStatus.Of(facts).NextSteps, step => step.Description.Contains("role binding", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class EmptiedClusterTests
         Assert.DoesNotContain(ClusterStatus.Of(open).NextSteps, CreatesBinding);
         Assert.Contains(ClusterStatus.Of(kept).NextSteps, CreatesBinding);
 
-        static bool CreatesBinding(EtcdAction step) => step.Description.Contains("create clusterrolebinding", StringComparison.Ordinal);
+        static bool CreatesBinding(EtcdAction step) => step.Description.Contains("role binding", StringComparison.Ordinal);
     }
 
     [Fact]

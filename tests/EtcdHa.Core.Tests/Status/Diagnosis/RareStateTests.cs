@@ -1,0 +1,43 @@
+using System.Reflection;
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Status.Facts;
+using EtcdHa.Core.Status.Findings;
+using static EtcdHa.EtcdFindingId;
+
+namespace EtcdHa.Core.Tests.Status.Diagnosis;
+
+/// <summary>A rare state gets its evidence, and a step that names the section of the runbook with the remedy.</summary>
+public sealed partial class RareStateTests
+{
+    private static readonly string RunbookFolder = Path.Combine(
+        typeof(RareStateTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "RepositoryRoot").Value!,
+        "docs",
+        "runbooks");
+
+    [Fact]
+    public void An_administrator_without_permissions_is_led_to_the_role_binding() => RequireRunbook(
+        Casebook.Cases["kubernetes: the administrator has no permissions"](), ApiServerNotReady, "Forbidden", "create clusterrolebinding");
+
+    private static EtcdAction RequireRunbook(StatusFacts facts, EtcdFindingId id, string evidence, params string[] remedies)
+    {
+        EtcdFinding finding = Assert.Single(ClusterDiagnosis.Diagnose(facts), one => one.Id == id);
+        EtcdAction step = Assert.Single(finding.Actions, action => Reference().IsMatch(TextOf(action)));
+        Match reference = Reference().Match(TextOf(step));
+        string page = Directory.GetFiles(RunbookFolder, "*.md").Select(File.ReadAllText)
+            .Single(text => text.StartsWith($"<!-- topic: {finding.Runbook} -->", StringComparison.Ordinal));
+        string section = Heading().Split(page).Single(text => text.StartsWith($"{reference.Groups[1]}\n", StringComparison.Ordinal));
+
+        Wording.Mentions(finding.Evidence, evidence);
+        Assert.Equal((EtcdActionTiming.Now, finding.Runbook), (step.Timing, reference.Groups[2].Value));
+        Wording.Mentions(section, remedies);
+        return step;
+    }
+
+    private static string TextOf(EtcdAction step) => $"{step.Description} {step.Afterwards}";
+
+    [GeneratedRegex(@"See ""([^""]+)"" in (about_\w+)")]
+    private static partial Regex Reference();
+
+    [GeneratedRegex("^#+ ", RegexOptions.Multiline)]
+    private static partial Regex Heading();
+}
