@@ -1,10 +1,8 @@
 using EtcdHa.Core.Cluster.Rules;
-using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
 using EtcdHa.Core.Status.Facts;
-using static EtcdHa.Core.Transport.Shell.PosixShell;
 
 namespace EtcdHa.Core.Status.Findings;
 
@@ -55,15 +53,10 @@ internal static class DiskErrorFindings
         // etcd stays stopped after a reboot too, because it would start empty if the disk did not come back.
         bool isStopped = host.Etcd.Stopped is not null && !host.Etcd.MayRun;
         Message stop = isStopped ? Message.Empty : ShellSteps.Step("Stop etcd:", facts.Commands.StopCommands(host.Unit?.Name));
-        Proposal check = ReadKernelLog(member).Then(stop + CheckFileSystem(failure.FileSystem)) with
-        {
-            Sequel = "Then check the data, and get the command that starts etcd:" + CommandText.Status(facts.Topology, facts.Staged.Path),
-        };
-        Proposal replaceDisk = Proposals.Manual(
-            Effect.ChangesHost,
-            $"Replace the disk of {member} while etcd is stopped, or turn the host off. Get-EtcdCluster then shows the next steps.",
-            member);
-        return [check, replaceDisk.If(Questions.CauseRemains)];
+        string device = failure.FileSystem is { } disk ? $"{disk.Device} ({disk.Type}, mounted at {disk.MountPoint})" : "the file system";
+        string check = $"If the disk itself is failing, first copy it with ddrescue. Then check {TerminalText.Line(device)}. "
+            + Runbooks.See(EtcdFindingId.MemberDataUnavailable, "If the data disk has an I/O error");
+        return [ReadKernelLog(member).Then(stop) with { Sequel = check }];
     }
 
     // etcd answers reads from memory until its next write fails, so the quorum guard must allow the stop.
@@ -75,23 +68,5 @@ internal static class DiskErrorFindings
         };
         Proposal withOutage = stop.AllowingQuorumLoss().After("Take a backup with Backup-EtcdCluster.");
         return stop.OrElse(withOutage.If(Questions.OutageIsAcceptable));
-    }
-
-    // "mount -o remount,rw" succeeds after an ext4 error, and changes nothing. For XFS and Btrfs, fsck does nothing.
-    private static Message CheckFileSystem(MountedFileSystem? disk)
-    {
-        bool isExt = disk?.Type is "ext3" or "ext4";
-        bool isSystemDisk = disk?.MountPoint is "/" or "/var" or "/var/lib";
-        if (disk is null || !isExt || isSystemDisk)
-        {
-            return ShellSteps.Step(Effect.ChangesHost, "Reboot the host:", "systemctl reboot")
-                + "If the error stays, repair the file system from a rescue system.";
-        }
-
-        return ShellSteps.Step(
-            Effect.ChangesHost,
-            "If the disk itself is failing, first copy it with ddrescue. Then check the file system. If umount fails, reboot the host:",
-            ShellSteps.Shell($"umount -- {Word(disk.MountPoint)} && e2fsck -f -p -- {Word(disk.Device)}"),
-            $"mount -- {Word(disk.MountPoint)}");
     }
 }

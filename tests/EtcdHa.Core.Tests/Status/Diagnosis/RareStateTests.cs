@@ -18,6 +18,16 @@ public sealed partial class RareStateTests
     public void An_administrator_without_permissions_is_led_to_the_role_binding() => RequireRunbook(
         Casebook.Cases["kubernetes: the administrator has no permissions"](), ApiServerNotReady, "Forbidden", "create clusterrolebinding");
 
+    [Fact]
+    public void A_member_with_an_unreadable_disk_is_stopped_before_the_check_of_its_file_system()
+    {
+        EtcdAction step = RequireRunbook(
+            Casebook.Cases["disk: I/O error on one member"](), MemberDataUnavailable, "Input/output error", "e2fsck", "reboot", "replace");
+
+        Assert.True(step.Instructions.Effects.HasFlag(Effect.StopsEtcd));
+        Wording.Mentions(step.Afterwards, "ddrescue", "/dev/vdb");
+    }
+
     private static EtcdAction RequireRunbook(StatusFacts facts, EtcdFindingId id, string evidence, params string[] remedies)
     {
         EtcdFinding finding = Assert.Single(ClusterDiagnosis.Diagnose(facts), one => one.Id == id);
