@@ -72,17 +72,13 @@ internal static class PeerUrlFindings
             // An address that drops packets looks like a slow member.
             return new(
                 PeerUrlDiffers, Warning, member.Name, $"{evidence}. It is unknown whether the listed URL leads to the member",
-                Proposals.Manual(Effect.Reads, $"Check whether the other hosts reach {member} at {ListedUrls(entry)}.", member),
-                UpdateUrl(facts, member, entry).If(Questions.OldAddressIsGone).When(check?.OwnLeads == true));
+                Verify(member), UpdateUrl(facts, member, entry).If(Questions.OldAddressIsGone).When(check?.OwnLeads == true));
         }
 
+        // The member list gets the topology's URL only after that URL is known to lead to the member.
         evidence += ". Other hosts cannot reach the member there, so a new member may fail to join";
-        if (check is { OwnLeads: true })
-        {
-            return new(PeerUrlDiffers, Warning, member.Name, evidence, UpdateUrl(facts, member, entry));
-        }
-
-        return new(PeerUrlDiffers, Warning, member.Name, evidence, StepsForUnverifiedUrl(facts, member, entry));
+        Proposal step = check is { OwnLeads: true } ? UpdateUrl(facts, member, entry) : Verify(member);
+        return new(PeerUrlDiffers, Warning, member.Name, evidence, step);
     }
 
     private static Proposal UpdateUrl(StatusFacts facts, EtcdMember member, EtcdClusterMember entry)
@@ -105,39 +101,9 @@ internal static class PeerUrlFindings
         return isInDoubt ? update.Blocked("you must first confirm the members and the data of the cluster") : update;
     }
 
-    // The member list gets the topology's URL only after that URL is known to lead to the member.
-    private static Proposal[] StepsForUnverifiedUrl(StatusFacts facts, EtcdMember member, EtcdClusterMember entry)
-    {
-        if (facts.AreHostsSkipped)
-        {
-            return [Proposals.Inspect($"Inspect the host of {member}, to check its peer URL.", "Get-EtcdCluster")];
-        }
-
-        string url = member.PeerUrl(facts.Topology);
-        MemberUrl listener = new("https", member.Address, member.EffectivePeerPort(facts.Topology));
-        if (facts.HostOf(member)?.Etcd.Settings is { } settings && !new PeerSettings(settings).ListensAt(listener, member.Address))
-        {
-            string edit = $"In etcd's manifest or settings on {member}, set --listen-peer-urls to {listener}, and "
-                + $"--initial-advertise-peer-urls to {url}. The peer certificate needs that address as a SAN.";
-            return [Proposals.Manual(Effect.CorrectsSettings, edit, member) with { Sequel = "Then run Get-EtcdCluster again." }];
-        }
-
-        bool isHostGone = facts.HostOf(member) is null && !facts.IsHealthy(member);
-        if (!isHostGone || facts.View.Endpoint is not { } healthy)
-        {
-            string task = $"Make sure that etcd on {member} accepts peers at {url}, and that SSH tunnels are "
-                + "allowed. Then run Get-EtcdCluster again.";
-            return [Proposals.Manual(Effect.Reads, task, member)];
-        }
-
-        // Remove-EtcdMember cannot do this, because it finds a member by its peer URL.
-        Message remove = ShellSteps.RemoveMember(facts.Topology, healthy, entry.Id);
-        return
-        [
-            Proposals.Reconnect(member),
-            Proposals.Shell($"Remove {member} from the cluster.", [member], remove).If(Questions.AreGone([member])),
-        ];
-    }
+    private static Proposal Verify(EtcdMember member) => Proposals.Manual(
+        Effect.Reads, $"Find out at which URL the other hosts reach {member}. {Runbooks.See(PeerUrlDiffers, "A peer URL is not verified")}",
+        member);
 
     private static string ListedUrls(EtcdClusterMember entry) => string.Join(", ", entry.PeerUrls);
 }

@@ -28,6 +28,14 @@ public sealed partial class RareStateTests
         Wording.Mentions(step.Afterwards, "ddrescue", "/dev/vdb");
     }
 
+    [Theory]
+    [InlineData("peer URL: a loopback URL of a dead host", "localhost", "by its ID")]
+    [InlineData("peer URL: etcd accepts peers only on the loopback address", "127.0.0.1", "--listen-peer-urls")]
+    [InlineData("peer URL: neither URL answers", "10.0.0.99", "SSH tunnels")]
+    [InlineData("peer URL: an old address that drops packets", "10.0.0.99", "only slow")]
+    public void An_unverified_peer_URL_is_led_to_its_causes(string name, string listed, string remedy)
+        => RequireRunbook(Casebook.Cases[name](), PeerUrlDiffers, listed, remedy);
+
     private static EtcdAction RequireRunbook(StatusFacts facts, EtcdFindingId id, string evidence, params string[] remedies)
     {
         EtcdFinding finding = Assert.Single(ClusterDiagnosis.Diagnose(facts), one => one.Id == id);
