@@ -18,10 +18,9 @@ internal static class Questions
 
     public static readonly Question NeverInstalled = new(Answer.NotInstalled, "the cluster has never been installed");
 
-    public static readonly Question ChangeIsUnwanted = new(Answer.ChangeIsUnwanted, "the change is not wanted");
+    public static readonly Question IsUnwanted = new(Answer.ChangeIsUnwanted, "{0} is not wanted");
     public static readonly Question ScheduleIsUnwanted = new(Answer.ChangeIsUnwanted, "the schedule of {0} is not wanted");
     public static readonly Question ShouldBeMember = new(Answer.ChangeIsUnwanted, "{0} should be a member");
-    public static readonly Question ShouldRunOnlyEtcd = new(Answer.ChangeIsUnwanted, "{0} should run only etcd");
     public static readonly Question ProgramIsUnwanted = new(Answer.ChangeIsUnwanted, "that program is not needed");
     public static readonly Question AddressIsFree = new(Answer.ChangeIsUnwanted, "{0} is still free");
     public static readonly Question OldMembersAreWanted = new(Answer.ChangeIsUnwanted, "you want to keep the old members");

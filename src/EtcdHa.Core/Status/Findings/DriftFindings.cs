@@ -172,7 +172,7 @@ internal static class DriftFindings
         string image = EtcdImage.For(facts.Topology);
         Proposal revert = Proposals.Manual(
             Effect.CorrectsSettings, $"Set the image in {MemberItems.ManifestPath} on {host.Member} to {image}.", host.Member);
-        return [findCause, upgrade.If(Questions.MemberWasUpgraded.About(host.Member)), revert.If(Questions.ChangeIsUnwanted)];
+        return [findCause, upgrade.If(Questions.MemberWasUpgraded.About(host.Member)), revert.If(Questions.IsUnwanted.About("the change"))];
     }
 
     private static IEnumerable<Finding> FindDifferingSchedules(StatusFacts facts)

@@ -4,7 +4,6 @@ using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.ControlPlane;
-using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Status.Advice;
 using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Transport.Shell;
@@ -91,10 +90,12 @@ internal static class KubeadmConfigFindings
                 continue;
             }
 
+            string undo = $"Do not run kubeadm reset on {member}, because that removes its etcd too. "
+                + Runbooks.See(KubeadmConfigDiffers, "Keep only etcd on that host");
             yield return new Finding(
                 KubeadmConfigDiffers, Warning, member.Name, evidence,
                 HandKubeletToKubeadm(member, dropIn).If(Questions.ShouldBeControlPlane.About(member)),
-                MoveControlPlaneAside(member).If(Questions.ShouldRunOnlyEtcd.About(member)))
+                Proposals.Manual(Effect.ChangesHost, undo, member).If(Questions.IsUnwanted.About($"a control plane on {member}")))
             {
                 IsCause = true,
             };
@@ -111,17 +112,6 @@ internal static class KubeadmConfigFindings
             Sequel = "Then run the phases of kubeadm init that did not finish, from upload-config on. Import the cluster again into a "
                 + "new folder, because kubeadm then manages this kubelet.",
         };
-    }
-
-    private static Proposal MoveControlPlaneAside(EtcdMember member)
-    {
-        const string Aside = KubeadmNode.Folder + "/control-plane.unused";
-        return Proposals.Shell(
-            Effect.ChangesHost,
-            "Move the control plane aside, and run kubeadm init on another host, as the kubeadm guide requires. Do not run kubeadm "
-                + $"reset on {member}, because that removes its etcd too.",
-            [member], $"mkdir -p {Aside}",
-            ShellSteps.Shell($"cd {KubeadmNode.Folder} && mv manifests/kube-*.yaml kubelet.conf {Aside}"));
     }
 
     private static KubeadmFile? FileOnHost(StatusFacts facts, ExaminedHost host)

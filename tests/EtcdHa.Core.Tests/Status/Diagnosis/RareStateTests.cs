@@ -36,6 +36,15 @@ public sealed partial class RareStateTests
     public void An_unverified_peer_URL_is_led_to_its_causes(string name, string listed, string remedy)
         => RequireRunbook(Casebook.Cases[name](), PeerUrlDiffers, listed, remedy);
 
+    [Fact]
+    public void An_unwanted_control_plane_on_an_etcd_host_is_moved_aside_and_not_reset()
+    {
+        EtcdAction step = RequireRunbook(
+            Casebook.Cases["import: kubeadm init on an etcd host"](), KubeadmConfigDiffers, "20-etcd.conf", "manifests/kube-*.yaml");
+
+        Wording.Mentions(step.Description, "not run kubeadm reset");
+    }
+
     private static EtcdAction RequireRunbook(StatusFacts facts, EtcdFindingId id, string evidence, params string[] remedies)
     {
         EtcdFinding finding = Assert.Single(ClusterDiagnosis.Diagnose(facts), one => one.Id == id);
