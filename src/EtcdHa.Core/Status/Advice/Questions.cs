@@ -33,7 +33,6 @@ internal static class Questions
     public static readonly Question DataBeforeRollbackIsWanted = new(Answer.ChangeIsUnwanted, "you need the data from before the rollback");
     public static readonly Question ManifestsWereMoved = new(Answer.ChangeIsUnwanted, "the manifests were moved away by hand");
 
-    public static readonly Question MemberWasUpgraded = new(Answer.ChangedElsewhere, "{0} was upgraded on purpose");
     public static readonly Question OtherManifestIsCorrect = new(Answer.ChangedElsewhere, "{0} has the correct settings");
     public static readonly Question HostsWereChanged = new(Answer.ChangedElsewhere, "the hosts were changed on purpose");
     public static readonly Question ShouldBeControlPlane = new(Answer.ChangedElsewhere, "{0} should be a control plane node too");

@@ -161,18 +161,10 @@ internal static class DriftFindings
     // A refresh ignores the image of a single host, and an installation refuses to downgrade it.
     private static Proposal[] StepsForOddImage(StatusFacts facts, ExaminedHost host, bool isNewer)
     {
-        Proposal findCause = Proposals.FindCause(host.Member);
-        if (!isNewer)
-        {
-            return [findCause, ApplyTopology(facts)];
-        }
-
-        Proposal upgrade = facts.Commands.OnCluster("Upgrade the other members too.", "Update-EtcdCluster", ClusterOperation.Upgrade)
-            .With("EtcdVersion", $"{host.Version}");
-        string image = EtcdImage.For(facts.Topology);
-        Proposal revert = Proposals.Manual(
-            Effect.CorrectsSettings, $"Set the image in {MemberItems.ManifestPath} on {host.Member} to {image}.", host.Member);
-        return [findCause, upgrade.If(Questions.MemberWasUpgraded.About(host.Member)), revert.If(Questions.IsUnwanted.About("the change"))];
+        Proposal choose = Proposals.Manual(
+            Effect.CorrectsSettings,
+            $"Upgrade the other members, or undo the change. {Runbooks.See(ImageDiffers, "If one host has a newer image")}", host.Member);
+        return [Proposals.FindCause(host.Member), isNewer ? choose : ApplyTopology(facts)];
     }
 
     private static IEnumerable<Finding> FindDifferingSchedules(StatusFacts facts)

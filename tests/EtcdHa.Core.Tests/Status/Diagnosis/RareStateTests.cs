@@ -45,6 +45,15 @@ public sealed partial class RareStateTests
         Wording.Mentions(step.Description, "not run kubeadm reset");
     }
 
+    [Fact]
+    public void A_newer_image_on_one_host_is_led_to_the_upgrade_and_its_undoing()
+    {
+        StatusFacts facts = FactEdits.WithLastHost(
+            FactEdits.Healthy, host => host with { Etcd = FactEdits.WithManifest(host.Etcd, "3.5.16-0", "3.5.99-0") });
+
+        RequireRunbook(facts, ImageDiffers, "3.5.99-0", "Update-EtcdCluster", "back to the topology's");
+    }
+
     private static EtcdAction RequireRunbook(StatusFacts facts, EtcdFindingId id, string evidence, params string[] remedies)
     {
         EtcdFinding finding = Assert.Single(ClusterDiagnosis.Diagnose(facts), one => one.Id == id);
