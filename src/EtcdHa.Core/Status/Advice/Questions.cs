@@ -19,7 +19,6 @@ internal static class Questions
     public static readonly Question NeverInstalled = new(Answer.NotInstalled, "the cluster has never been installed");
 
     public static readonly Question IsUnwanted = new(Answer.ChangeIsUnwanted, "{0} is not wanted");
-    public static readonly Question ScheduleIsUnwanted = new(Answer.ChangeIsUnwanted, "the schedule of {0} is not wanted");
     public static readonly Question ShouldBeMember = new(Answer.ChangeIsUnwanted, "{0} should be a member");
     public static readonly Question ProgramIsUnwanted = new(Answer.ChangeIsUnwanted, "that program is not needed");
     public static readonly Question AddressIsFree = new(Answer.ChangeIsUnwanted, "{0} is still free");

@@ -35,8 +35,6 @@ internal static class RequestArguments
         (string Name, object? Value)[] options =
         [
             .. OwnOptions(request),
-            ("CopyCommand", request?.ScheduleEdit.CopyCommand),
-            ("EncryptionCertificatePath", request?.ScheduleEdit.EncryptionCertificate),
             ("FinishUpgrade", request?.MayFinishUpgrade),
             ("AllowDataLoss", request?.MayLoseData),
             ("AllowQuorumLoss", request?.MayLoseQuorum),

@@ -193,29 +193,11 @@ internal static class DriftFindings
                 evidence += $". It copies the backups {TopologyGrants.Describe(own.Copy)}";
             }
 
-            Proposal overwrite = OverwriteSchedule(facts, host.Member, own).When(!contradictsMostHosts)
-                .If(Questions.ScheduleIsUnwanted.About(host.Member));
+            string task = "Overwrite it. " + Runbooks.See(HostsDiffer, "If one host has another backup schedule");
+            Proposal overwrite = Proposals.Manual(Effect.ChangesHost, task, host.Member).When(!contradictsMostHosts)
+                .If(Questions.IsUnwanted.About($"the schedule of {host.Member}"));
             yield return new Finding(HostsDiffer, Warning, host.Member.Name, evidence, Proposals.FindCause(host.Member), overwrite);
         }
-    }
-
-    private static Proposal OverwriteSchedule(StatusFacts facts, EtcdMember member, EtcdBackupScheduleSettings own)
-    {
-        if (facts.Topology.BackupSchedule is not { } desired)
-        {
-            return Proposals.OnMembers("Remove its timer.", "Unregister-EtcdBackupSchedule", new(ClusterOperation.Auxiliary, [member]));
-        }
-
-        // An empty value removes a setting, and null keeps the topology's.
-        bool endsCopying = own.Copy is not null && desired.Copy is null;
-        bool endsEncryption = own.Copy?.EncryptionCertificate is not null && desired.Copy is { EncryptionCertificate: null };
-        var edit = new BackupScheduleEdit
-        {
-            CopyCommand = endsCopying ? "" : null,
-            EncryptionCertificate = endsEncryption ? "" : null,
-        };
-        Proposal register = facts.Commands.ScheduleBackups("Install the topology's schedule on all hosts.");
-        return register.WithRequest(register.Request! with { ScheduleEdit = edit });
     }
 
     private static IEnumerable<Finding> FindInvalidFiles(StatusFacts facts)

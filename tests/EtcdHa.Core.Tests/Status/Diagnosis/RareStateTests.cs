@@ -54,6 +54,15 @@ public sealed partial class RareStateTests
         RequireRunbook(facts, ImageDiffers, "3.5.99-0", "Update-EtcdCluster", "back to the topology's");
     }
 
+    [Fact]
+    public void A_schedule_that_only_one_host_has_is_led_to_the_commands_that_replace_it()
+    {
+        StatusFacts facts = FactEdits.WithLastHost(
+            FactEdits.Healthy, host => host with { AppliedSettings = new(HasCaKey: false, new() { Copy = new() { Command = "id" } }) });
+
+        RequireRunbook(facts, HostsDiffer, "backup schedule", "Register-EtcdBackupSchedule", "Unregister-EtcdBackupSchedule");
+    }
+
     private static EtcdAction RequireRunbook(StatusFacts facts, EtcdFindingId id, string evidence, params string[] remedies)
     {
         EtcdFinding finding = Assert.Single(ClusterDiagnosis.Diagnose(facts), one => one.Id == id);
