@@ -684,9 +684,10 @@ internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck hos
 
     private Proposal Redirect()
     {
+        string byHand = $"First correct the endpoints. {Runbooks.See(ApiServerEndpointsWrong, "Correct --etcd-servers by hand")}";
         Proposal step = facts.Topology.ManagedBy == EtcdManager.EtcdHa
             ? facts.Commands.OnControlPlane(host, facts.Commands.UpdateApiServers().With("AllowOtherCluster", true))
-            : EditEndpoints();
+            : OnHost(byHand, ShellSteps.RestartKubelet);
         bool hasOtherEtcd = Answers.Works == true || Answers.Endpoints.Any(endpoint => endpoint.IsOfCluster == false);
         if (hasOtherEtcd)
         {
@@ -696,19 +697,6 @@ internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck hos
         }
 
         return Proposals.IfControlPlane(host, step with { Effects = Effect.StartsControlPlane });
-    }
-
-    private Proposal EditEndpoints()
-    {
-        EtcdTopology topology = facts.Topology;
-        string urls = host.Member is { } own && topology.ManagedBy == EtcdManager.Kubeadm
-            ? own.ClientUrl(topology)
-            : string.Join(',', topology.ClientUrls());
-        string edit = $"sed -i {PosixShell.Quote($"s|--etcd-servers=[^\" ]*|--etcd-servers={urls}|")} {ApiServerFacts.Path}";
-        return OnHost("Correct the endpoints.", [.. ShellSteps.Sudo(Effect.ChangesHost, edit), ShellSteps.RestartKubelet]) with
-        {
-            Sequel = "If kubeadm's configuration has the wrong endpoints too, correct them there, or an upgrade brings them back.",
-        };
     }
 
     private Proposal Restart() => OnHost("Restart the control plane.", KubeadmInstructions.RestartControlPlane);

@@ -63,6 +63,16 @@ public sealed partial class RareStateTests
         RequireRunbook(facts, HostsDiffer, "backup schedule", "Register-EtcdBackupSchedule", "Unregister-EtcdBackupSchedule");
     }
 
+    [Fact]
+    public void Wrong_endpoints_of_a_service_are_edited_only_if_the_API_server_should_use_the_cluster()
+    {
+        StatusFacts facts = Casebook.Service(Casebook.Cases["kubernetes: old endpoints"]());
+
+        EtcdAction step = RequireRunbook(facts, ApiServerEndpointsWrong, "10.0.0.5", "kube-apiserver.yaml", "client URL");
+
+        Assert.Equal(EtcdActionCondition.ControlPlaneIsOfThisCluster, step.Condition);
+    }
+
     private static EtcdAction RequireRunbook(StatusFacts facts, EtcdFindingId id, string evidence, params string[] remedies)
     {
         EtcdFinding finding = Assert.Single(ClusterDiagnosis.Diagnose(facts), one => one.Id == id);
