@@ -74,7 +74,6 @@ internal static class Questions
         new(Answer.ProblemPersists, "the member with the newest data cannot run, and you can do without its last writes");
     public static readonly Question ApiServerStaysDown = new(Answer.ProblemPersists, "the API server still does not work");
     public static readonly Question CannotResume = new(Answer.ProblemPersists, "you cannot resume");
-    public static readonly Question RefreshMissesHost = new(Answer.ProblemPersists, "the refresh does not find that host");
     public static readonly Question LocksRemain = new(Answer.ProblemPersists, "the command is no longer running and its locks remain");
     public static readonly Question StartIsUnwanted = new(Answer.ProblemPersists, "you do not want to start etcd first");
     public static readonly Question HostsRunOtherCluster =

@@ -63,18 +63,9 @@ internal static class LocalStateFindings
             return null;
         }
 
-        // Only a DNS name can lead a refresh to a member's new host.
-        List<Proposal> steps = [facts.Commands.Refresh()];
-        foreach (EtcdMember member in facts.Topology.Members.Where(facts.Membership.AnswersFromOtherHost))
-        {
-            Proposal edit = Proposals.Manual(
-                Effect.Reads, $"In the topology, set the address and the SSH target of {member} to the host that runs it.", member);
-            steps.Add(edit.If(Questions.RefreshMissesHost));
-        }
-
         bool isDueToRestore = UnfinishedRule.IsRestoring(facts) && UnfinishedRestore.Find(facts) is not null;
         bool isReplaced = facts.Successor is { Answers: true };
-        return new Finding(LocalStateStale, Warning, null, DescribeDifferences(differences), steps)
+        return new Finding(LocalStateStale, Warning, null, DescribeDifferences(differences), facts.Commands.Refresh())
         {
             CausedBy = isDueToRestore ? RestoreUnfinished : null,
             BlocksLaterSteps = isReplaced ? new("a restore has replaced this cluster, so refresh the topology first") : null,
