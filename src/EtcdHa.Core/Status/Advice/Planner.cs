@@ -100,7 +100,7 @@ internal static class Planner
         bool leavesHostsOut = facts.Unreachable.Any() && steps.Exists(step => step.Kind == EtcdActionKind.Restore);
         if (leavesHostsOut && !steps.Exists(step => step.Kind == EtcdActionKind.Reconnect))
         {
-            steps.Insert(0, Guard(facts, Proposals.Reconnect([.. facts.Unreachable])));
+            steps.Insert(0, Guard(facts, facts.Commands.ReconnectAll()));
         }
 
         // An older copy must not take the place of a newer one just because that one is blocked.

@@ -66,6 +66,8 @@ internal sealed class Proposals(StatusFacts facts)
 
     public static Proposal Measure => Inspect("Measure the disk and network latency.", "Measure-EtcdCluster");
 
+    public static Proposal InspectHosts => Inspect("Inspect the hosts too, to find the cause and the next steps.", "Get-EtcdCluster");
+
     /// <summary>Returns the first step for a host that alone differs from the others.</summary>
     public static Proposal FindCause(EtcdMember member)
         => Manual(Effect.Reads, $"Find out who has changed the host of {member}. If it was nobody in your team, see about_EtcdHa_BreakIn.",
@@ -76,6 +78,8 @@ internal sealed class Proposals(StatusFacts facts)
     public static Proposal Reconnect(params IReadOnlyList<EtcdMember> members)
         => Manual(Effect.MayStartPod, $"Start {HostsOf(members)}, or fix the network or the SSH login.", members)
             .As(EtcdActionKind.Reconnect).If(Questions.HostCanReturn);
+
+    public Proposal ReconnectAll() => Reconnect([.. facts.Unreachable]).When(facts.Unreachable.Any());
 
     /// <summary>For members whose etcd runs, but can be reached neither directly nor through SSH.</summary>
     public static Proposal OpenRoute(EtcdTopology topology, params IReadOnlyList<EtcdMember> members) => Manual(

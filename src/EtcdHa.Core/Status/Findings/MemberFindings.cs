@@ -220,7 +220,7 @@ internal static class MemberFindings
             return Report(facts, member, MemberUnreachable, reason, Proposals.OpenRoute(facts.Topology, member));
         }
 
-        IEnumerable<Proposal> steps = host is null ? StepsForUnreachableHost(facts, member) : StepsToStart(facts, host);
+        Proposal[] steps = host is null ? StepsForUnreachableHost(facts, member) : StepsToStart(facts, host);
         return Report(facts, member, MemberUnreachable, reason, steps);
     }
 
@@ -353,18 +353,10 @@ internal static class MemberFindings
         return revision > clusterRevision ? $"that data has revision {revision}, which is newer than the cluster's" : null;
     }
 
-    private static IEnumerable<Proposal> StepsForUnreachableHost(StatusFacts facts, EtcdMember member)
+    private static Proposal[] StepsForUnreachableHost(StatusFacts facts, EtcdMember member)
     {
-        if (facts.AreHostsSkipped)
-        {
-            yield return Proposals.Inspect($"Inspect the host of {member}, to find out why it does not respond.", "Get-EtcdCluster");
-        }
-        else
-        {
-            yield return Proposals.Reconnect(member);
-        }
-
-        yield return Replace(facts, member, Proposals.NewHost).If(Questions.AreGone([member]));
+        Proposal first = facts.AreHostsSkipped ? Proposals.InspectHosts : Proposals.Reconnect(member);
+        return [first, Replace(facts, member, Proposals.NewHost).If(Questions.AreGone([member]))];
     }
 
     private static List<Proposal> StepsToJoin(StatusFacts facts, EtcdMember member, EtcdMemberState state)

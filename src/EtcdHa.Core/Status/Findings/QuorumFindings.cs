@@ -223,11 +223,7 @@ internal static class QuorumFindings
     {
         bool isStagedCaCurrent = facts.OwnHosts.Any(host => facts.Roles.TrustsStagedCa(host) == true);
         Proposal refresh = facts.Commands.Refresh().When(!isStagedCaCurrent);
-        EtcdMember[] unreachable = [.. facts.Unreachable];
-        Proposal reconnect = Proposals.Reconnect(unreachable).When(unreachable.Length > 0) with
-        {
-            Sequel = "If that is impossible, see about_EtcdHa_DisasterRecovery.",
-        };
+        Proposal reconnect = facts.Commands.ReconnectAll() with { Sequel = "If that is impossible, see about_EtcdHa_DisasterRecovery." };
         return new Finding(
             QuorumUnknown, Critical, null, $"the health of the members is unknown, because {facts.EtcdFailure!.Message}",
             refresh, reconnect);
@@ -336,8 +332,7 @@ internal static class QuorumFindings
     {
         if (facts.AreHostsSkipped)
         {
-            const string Description = "Inspect the hosts, to find out whether the members can start or need a restore.";
-            return [Proposals.Inspect(Description, "Get-EtcdCluster")];
+            return [Proposals.InspectHosts];
         }
 
         // A voter can help to regain the quorum if it has usable data. A learner does not count toward the quorum.
@@ -349,7 +344,7 @@ internal static class QuorumFindings
             return StepsWithIntactMajority(facts, intact);
         }
 
-        List<Proposal> steps = [.. ReconnectUnreachableHosts(facts)];
+        List<Proposal> steps = [facts.Commands.ReconnectAll()];
         EtcdMember[] uninspected = [.. MembersWithUninspectedData(facts, intact)];
         if (!hasIntactMajority && uninspected.Length > 0)
         {
@@ -364,30 +359,30 @@ internal static class QuorumFindings
 
     private static List<Proposal> StepsWithIntactMajority(StatusFacts facts, ExaminedHost[] intact)
     {
-        Proposal[] reconnect = ReconnectUnreachableHosts(facts);
+        Proposal reconnect = facts.Commands.ReconnectAll();
         Proposal[] starts = StartMembers(facts, intact);
 
         // The cluster may be healthy, and only this computer may be unable to reach it.
         EtcdMember[] blocked = [.. intact.Select(host => host.Member).Where(facts.IsRouteBlocked)];
         if (blocked.Length > 0 && !IsLost(facts.Quorum))
         {
-            return [Proposals.OpenRoute(facts.Topology, blocked), .. starts, .. reconnect];
+            return [Proposals.OpenRoute(facts.Topology, blocked), .. starts, reconnect];
         }
 
         Proposal[] restores = [.. RestoreAdvice.Propose(facts).Select(step => AsAlternativeToStart(facts, step))];
         bool canStartAny = starts.Any(start => start.Helps);
         if (!canStartAny)
         {
-            return [.. starts, Investigate(facts, intact), .. KillHangingMembers(facts, intact), .. reconnect, .. restores];
+            return [.. starts, Investigate(facts, intact), .. KillHangingMembers(facts, intact), reconnect, .. restores];
         }
 
         // A start would overwrite what is left of the old data, whereas a restore renames its directory.
         if (facts.MayBeStoppedEmptied)
         {
-            return [.. reconnect, .. restores, .. starts];
+            return [reconnect, .. restores, .. starts];
         }
 
-        return [.. starts, .. reconnect, .. restores];
+        return [.. starts, reconnect, .. restores];
     }
 
     private static bool HasIntactData(StatusFacts facts, ExaminedHost host)
@@ -397,17 +392,6 @@ internal static class QuorumFindings
         => facts.OwnHosts.Except(intact)
             .Where(host => MemberState.IsDataUninspected(facts.View, host.Member, host.Etcd))
             .Select(host => host.Member);
-
-    private static Proposal[] ReconnectUnreachableHosts(StatusFacts facts)
-    {
-        EtcdMember[] unreachable = [.. facts.Unreachable];
-        if (unreachable.Length == 0)
-        {
-            return [];
-        }
-
-        return [Proposals.Reconnect(unreachable)];
-    }
 
     // A restore is normally the last resort. But if other data may be newer than the members' own, the operator chooses the data.
     private static Proposal AsAlternativeToStart(StatusFacts facts, Proposal step)

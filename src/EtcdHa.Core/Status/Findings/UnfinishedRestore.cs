@@ -140,12 +140,7 @@ internal sealed class UnfinishedRestore(StatusFacts facts, ExaminedHost[] marked
 
     private IEnumerable<Proposal> Steps()
     {
-        List<Proposal?> steps = [];
-        if (facts.Unreachable.Any())
-        {
-            steps.Add(Proposals.Reconnect([.. facts.Unreachable]));
-        }
-
+        List<Proposal?> steps = [facts.Commands.ReconnectAll()];
         Proposal? resume = Resume();
         if (IsRestoredServing)
         {
