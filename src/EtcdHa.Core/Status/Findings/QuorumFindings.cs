@@ -497,20 +497,13 @@ internal static class QuorumFindings
     private static Proposal Investigate(StatusFacts facts, ExaminedHost[] intact)
     {
         EtcdMember[] members = MembersOf(intact);
-        string task;
-        if (facts.AreAllAwaitingFirstQuorum)
+        string task = $"The data of {Proposals.Names(members)} is enough for a quorum, unless a member was removed from the cluster. "
+            + "Read their logs with Get-EtcdLog, and check that their hosts can reach each other on the peer port.";
+
+        // A longer timeout does not help members that have had no quorum since their start.
+        if (!facts.AreAllAwaitingFirstQuorum && facts.Health.Any(row => row.IsSlow))
         {
-            task = "etcd is running, but has had no quorum since it started. Check that the hosts can reach each other on the peer port, "
-                + "and read etcd's log with Get-EtcdLog. A member that was removed from the cluster does not count toward the quorum.";
-        }
-        else
-        {
-            task = $"The data of {Proposals.Names(members)} is enough for a quorum. Read their logs with Get-EtcdLog, "
-                + "and check that their hosts can reach each other on the peer port.";
-            if (facts.Health.Any(row => row.IsSlow))
-            {
-                task += $" If they are only slow, {Proposals.LongerTimeout}.";
-            }
+            task += $" If they are only slow, {Proposals.LongerTimeout}.";
         }
 
         return Proposals.Manual(Effect.Reads, task, members).As(EtcdActionKind.Inspect);
