@@ -13,7 +13,7 @@ internal static class FollowUps
             .After("Check that all API servers in the topology should use the restored cluster."),
         FollowUp.ApplyBackupSchedule => commands.ScheduleBackups("Apply the backup schedule to all hosts."),
         FollowUp.ApplyTopology => ApplyTopology(commands),
-        FollowUp.DiscardManifestEdits => ApplyTopology(commands).If(Questions.ManifestEditsAreUnwanted),
+        FollowUp.DiscardManifestEdits => ApplyTopology(commands).If(Questions.IsUnwanted.About("the difference in the manifest")),
         FollowUp.PlaceCaKey => commands.Apply("If another member should have the CA key, set caKeyHost in the topology."),
         FollowUp.DisableBootstrap => commands.Apply("Add members until the cluster has three.").With("DisableBootstrap", true),
         FollowUp.RollBackUpgrade => commands.RollBackUpgrade(),

@@ -234,7 +234,7 @@ internal sealed class Proposals(StatusFacts facts)
         => AddControlPlane("Add its host to controlPlane in the topology.", $"{host.Member!.SshTargetOrDefault()}");
 
     public static Proposal IfControlPlane(ControlPlaneCheck host, Proposal step)
-        => step.If(Questions.ApiServerShouldUseCluster.About(host.Host));
+        => step.If(Questions.ShouldUseCluster.About($"the API server on {host.Host}"));
 
     /// <summary>Returns a command that acts on the listed control plane hosts, or first the command that lists the host.</summary>
     public Proposal OnControlPlane(ControlPlaneCheck host, Proposal step) => host.IsListed || Topology.ManagedBy != EtcdManager.EtcdHa
@@ -266,7 +266,7 @@ internal sealed class Proposals(StatusFacts facts)
         .With("EtcdVersion", $"{EtcdImage.VersionIn(EtcdImage.For(Topology))}");
 
     public Proposal RollBackUpgrade() => OnCluster("Roll back instead.", "Update-EtcdCluster", Upgrade).With("Undo", true)
-        .If(Questions.PreviousVersionIsWanted);
+        .If(Questions.WantsToKeep.About("the previous version"));
 
     public Proposal Start(params IReadOnlyList<EtcdMember> members)
     {
@@ -475,7 +475,7 @@ internal sealed class Proposals(StatusFacts facts)
     public Proposal RollBackTo(EtcdMember survivor)
         => Restore($"Restore the cluster from {DataOf(survivor)}.", new([]) { Survivor = survivor.Name }, replacesRunning: true)
             .Discarding(
-                "data that only the other members have; it is renamed, not deleted", Questions.MemberHasCorrectData.About(survivor));
+                "data that only the other members have; it is renamed, not deleted", Questions.HasCorrectData.About(survivor));
 
     /// <summary>Names a member's data with its revision.</summary>
     public string DataOf(EtcdMember member)

@@ -22,13 +22,10 @@ internal static class Questions
     public static readonly Question ShouldBeMember = new(Answer.ChangeIsUnwanted, "{0} should be a member");
     public static readonly Question ProgramIsUnwanted = new(Answer.ChangeIsUnwanted, "that program is not needed");
     public static readonly Question AddressIsFree = new(Answer.ChangeIsUnwanted, "{0} is still free");
-    public static readonly Question OldMembersAreWanted = new(Answer.ChangeIsUnwanted, "you want to keep the old members");
-    public static readonly Question OldCaIsWanted = new(Answer.ChangeIsUnwanted, "you want to keep the old CA");
-    public static readonly Question ManifestEditsAreUnwanted = new(Answer.ChangeIsUnwanted, "the differences in the manifest are unwanted");
+    public static readonly Question WantsToKeep = new(Answer.ChangeIsUnwanted, "you want to keep {0}");
     public static readonly Question ObjectsAreUnwanted = new(Answer.ChangeIsUnwanted, "you cannot resume, or do not need the objects");
     public static readonly Question RestoreIsUnwanted = new(Answer.ChangeIsUnwanted, "the restore is no longer wanted");
     public static readonly Question HoldWasNotEnded = new(Answer.ChangeIsUnwanted, "you have not ended the hold there");
-    public static readonly Question PreviousVersionIsWanted = new(Answer.ChangeIsUnwanted, "you want to keep the previous version");
     public static readonly Question DataBeforeRollbackIsWanted = new(Answer.ChangeIsUnwanted, "you need the data from before the rollback");
     public static readonly Question ManifestsWereMoved = new(Answer.ChangeIsUnwanted, "the manifests were moved away by hand");
 
@@ -36,9 +33,7 @@ internal static class Questions
     public static readonly Question HostsWereChanged = new(Answer.ChangedElsewhere, "the hosts were changed on purpose");
     public static readonly Question ShouldBeControlPlane = new(Answer.ChangedElsewhere, "{0} should be a control plane node too");
     public static readonly Question HostKeepsNewAddress = new(Answer.ChangedElsewhere, "the host keeps its new address");
-    public static readonly Question ChangeWasStarted = new(Answer.ChangedElsewhere, "you or a colleague started this change");
-    public static readonly Question DoubtfulChangeWasStarted =
-        new(Answer.ChangedElsewhere, "you or a colleague started this change (it is {0})");
+    public static readonly Question ChangeWasStarted = new(Answer.ChangedElsewhere, "you or a colleague started this change ({0})");
     public static readonly Question DiskIsObsolete = new(Answer.ChangedElsewhere, "the disk is no longer meant for etcd");
     public static readonly Question OtherEtcdIsCurrent = new(Answer.ChangedElsewhere, "the other etcd has the current data");
     public static readonly Question EndpointIsLoadBalancer = new(Answer.ChangedElsewhere, "that is a load balancer for this etcd");
@@ -53,11 +48,9 @@ internal static class Questions
     public static readonly Question HasEarlierKeys = new(Answer.DataIsUnwanted, "the API server has all its earlier encryption keys");
     public static readonly Question KubernetesNeedsThisData =
         new(Answer.DataIsUnwanted, "the data of this cluster ({0}) is the one that Kubernetes needs");
-    public static readonly Question DirectoryHasWantedData = new(Answer.DataIsUnwanted, "{0} has the data that you want");
     public static readonly Question MemberDataIsUnwanted = new(Answer.DataIsUnwanted, "the data of {0} is not needed");
-    public static readonly Question MemberHasCorrectData = new(Answer.DataIsUnwanted, "{0} has the correct data");
+    public static readonly Question HasCorrectData = new(Answer.DataIsUnwanted, "{0} has the correct data");
     public static readonly Question FileHasAllKeys = new(Answer.DataIsUnwanted, "{0} still has every key that is in use");
-    public static readonly Question NoSideIsCorrect = new(Answer.DataIsUnwanted, "no side has the correct data");
 
     public static readonly Question DatabaseStaysLarge = new(Answer.ProblemPersists, "the database stays too large");
     public static readonly Question MemberStaysSilent = new(Answer.ProblemPersists, "{0} still does not respond");
@@ -125,8 +118,7 @@ internal static class Questions
         new(Answer.RestoreIsWanted, "you or a colleague started the restore of objects, and it is no longer running");
     public static readonly Question RestoreIsWanted = new(Answer.RestoreIsWanted, "the restore is still wanted");
 
-    public static readonly Question HostHasTriedToJoin = new(Answer.OtherMemberExists, "{0} is a host of yours that has tried to join");
-    public static readonly Question MayStillBeHost = new(Answer.OtherMemberExists, "{0} may still be a host of this cluster");
+    public static readonly Question MayBeOwnHost = new(Answer.OtherMemberExists, "{0} is a host of yours that may belong to this cluster");
     public static readonly Question OtherNodesExist = new(Answer.OtherMemberExists, "the cluster has other nodes besides {0}");
 
     public static readonly Question NoOtherNodeIsLeft = new(Answer.NoOtherMemberExists, "no node besides {0} is left");
@@ -139,12 +131,8 @@ internal static class Questions
     public static readonly Question RestoreWasRehearsal =
         new(Answer.RestoredClusterIsUnwanted, "the restore that created the cluster {0} was a rehearsal, or its data is not needed");
 
-    public static readonly Question KubernetesShouldUseCluster = new(Answer.ControlPlaneIsOfThisCluster, "Kubernetes should use this etcd");
+    public static readonly Question ShouldUseCluster = new(Answer.ControlPlaneIsOfThisCluster, "{0} should use this etcd");
     public static readonly Question IsControlPlaneHost = new(Answer.ControlPlaneIsOfThisCluster, "{0} is your control plane host");
-    public static readonly Question AreControlPlaneHosts =
-        new(Answer.ControlPlaneIsOfThisCluster, "each of {0} is a control plane host of yours");
-    public static readonly Question ApiServerShouldUseCluster =
-        new(Answer.ControlPlaneIsOfThisCluster, "the API server on {0} should use this etcd");
 
     public static readonly Question ClusterIsCopy = new(Answer.ClusterIsUnused, "this cluster is only a copy");
 

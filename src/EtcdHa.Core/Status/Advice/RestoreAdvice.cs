@@ -508,7 +508,8 @@ internal static class RestoreAdvice
     {
         if (facts.Membership.IsSplit)
         {
-            return restore.Discarding($"{writes}. The data of all sides is renamed, and replaced", Questions.NoSideIsCorrect);
+            return restore.Discarding(
+                $"{writes}. The data of all sides is renamed, and replaced", Questions.HasCorrectData.About("no side"));
         }
 
         if (facts.HasQuorum)

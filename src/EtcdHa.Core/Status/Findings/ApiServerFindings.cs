@@ -266,7 +266,7 @@ internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck hos
         {
             var host = new Placeholder("control plane host");
             return Proposals.AddControlPlane("List your control plane hosts, so that EtcdHa checks them.", host)
-                .If(Questions.KubernetesShouldUseCluster);
+                .If(Questions.ShouldUseCluster.About("Kubernetes"));
         }
 
         // Where the members are reached by name, ssh_config and known_hosts usually have no entry for an address.
@@ -279,7 +279,7 @@ internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck hos
         }
 
         return Proposals.AddControlPlane("List them, so that EtcdHa logs in there and checks them." + hint, addresses)
-            .If(Questions.AreControlPlaneHosts.About(string.Join(", ", addresses)));
+            .If(Questions.IsControlPlaneHost.About($"each of {string.Join(", ", addresses)}"));
     }
 
     private IEnumerable<Finding> DiagnoseHost()

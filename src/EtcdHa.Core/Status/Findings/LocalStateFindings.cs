@@ -51,7 +51,7 @@ internal static class LocalStateFindings
                 CheckFailed, NotChecked, null,
                 $"it is unknown whether the cluster has a member at {addresses}. The hosts' configuration names it, but the topology does "
                     + "not, and no etcd answers there",
-                facts.Commands.Refresh().Noting("The refresh logs in to that host.").If(Questions.MayStillBeHost.About(addresses)));
+                facts.Commands.Refresh().Noting("The refresh logs in to that host.").If(Questions.MayBeOwnHost.About(addresses)));
         }
     }
 

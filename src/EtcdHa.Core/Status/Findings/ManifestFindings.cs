@@ -65,7 +65,7 @@ internal static class ManifestFindings
         if (facts.IsHealthy(member))
         {
             correct = correct.Discarding(
-                "the data in the container, unless you first run Backup-EtcdCluster", Questions.DirectoryHasWantedData.About(directory));
+                "the data in the container, unless you first run Backup-EtcdCluster", Questions.HasCorrectData.About(directory));
         }
 
         return new(

@@ -629,7 +629,7 @@ internal static class MemberFindings
         {
             Sequel = "Then run Get-EtcdCluster again, to see why the member does not start.",
         };
-        return refresh.When(address is not null).If(Questions.HostHasTriedToJoin.About(address));
+        return refresh.When(address is not null).If(Questions.MayBeOwnHost.About(address));
     }
 
     private static string? AddressOf(EtcdQuorumMember entry) => entry.PeerUrls.Select(MemberUrl.Parse).FirstOrDefault()?.Host;

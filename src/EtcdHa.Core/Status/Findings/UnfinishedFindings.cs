@@ -54,7 +54,7 @@ internal static class UnfinishedFindings
             finish = finish.If(Questions.OldMembersCanLeave);
         }
 
-        Proposal undo = Move("Undo the migration", "Undo").When(hasAllOld).If(Questions.OldMembersAreWanted);
+        Proposal undo = Move("Undo the migration", "Undo").When(hasAllOld).If(Questions.WantsToKeep.About("the old members"));
         yield return new Finding(MigrationUnfinished, Warning, null, evidence, resume, finish, undo)
         {
             BlocksLaterSteps = facts.HasLeftOldMembers ? new("the migration must be finished first") : null,
@@ -131,7 +131,8 @@ internal static class UnfinishedFindings
         {
             Proposal finish = facts.Commands.OnCluster(
                 "Finish the CA rotation.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa);
-            Proposal undo = finish.With("Undo", true).If(Questions.OldCaIsWanted) with { Description = "Roll back instead." };
+            Proposal undo = (finish with { Description = "Roll back instead." }).With("Undo", true)
+                .If(Questions.WantsToKeep.About("the old CA"));
             yield return new Finding(CaRotationUnfinished, Warning, null, "a CA rotation is unfinished", finish, undo);
         }
         else if (UnfinishedRule.RecordedRotation(facts) is { } recorded)
@@ -176,7 +177,7 @@ internal static class UnfinishedFindings
         // Without a record, the target may be the version that a single member reports.
         var onTarget = facts.Health.Where(health => $"{EtcdImage.VersionOf(health.Version ?? "")}" == target);
         bool isOnlyClaim = MostHosts.Say(onTarget, _ => true, facts.Topology.Members.Count) is { IsMajority: false };
-        return isOnlyClaim ? finish.If(Questions.ChangeWasStarted) : finish;
+        return isOnlyClaim ? finish.If(Questions.ChangeWasStarted.About("only a minority runs that version")) : finish;
     }
 
     // A record supplies the addresses, names and versions in a command. Unless most hosts have it, it only raises a question.
@@ -187,7 +188,7 @@ internal static class UnfinishedFindings
             return finish;
         }
 
-        return finish.If(Questions.DoubtfulChangeWasStarted.About(doubt));
+        return finish.If(Questions.ChangeWasStarted.About($"it is {doubt}"));
     }
 
     private static Finding ReportMemberChange(StatusFacts facts, MemberChangeRecord recorded, Proposal finish)
