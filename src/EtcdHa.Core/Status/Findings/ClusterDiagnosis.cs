@@ -46,6 +46,7 @@ internal static class ClusterDiagnosis
         CertificateFindings.FindUnusableFiles,
         DataFindings.FindDataLoss,
         SplitFindings.FindUnlistedMembersWithData,
+        SplitFindings.FindDisputedSides,
         DataFindings.FindInconsistentData,
         CertificateFindings.FindRefusedClientCertificate,
 

@@ -82,9 +82,9 @@ internal static class DataFindings
 
     public static IEnumerable<Finding> FindInconsistentData(StatusFacts facts)
     {
+        // SplitFindings reports disputed sides.
         if (facts.Data.DisputedSides.Count > 0)
         {
-            yield return SplitFindings.ReportDisputedSides(facts);
             yield break;
         }
 

@@ -74,10 +74,15 @@ internal static class SplitFindings
     }
 
     /// <summary>Reports <see cref="DataVerdicts.DisputedSides"/>.</summary>
-    public static Finding ReportDisputedSides(StatusFacts facts)
+    public static IEnumerable<Finding> FindDisputedSides(StatusFacts facts)
     {
+        if (facts.Data.DisputedSides.Count == 0)
+        {
+            yield break;
+        }
+
         Side[] sides = [.. facts.Data.DisputedSides.OrderByDescending(WeightOf).Select(side => SideOf(facts, side))];
-        return new Finding(
+        yield return new Finding(
             EtcdFindingId.DataInconsistent, Critical, null,
             $"the members have different data, and a majority can be wrong, because it may have started empty. {Describe(sides)}",
             sides.SelectMany(kept => StepsToKeep(facts, kept, sides)))
