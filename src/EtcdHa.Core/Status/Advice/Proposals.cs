@@ -1,6 +1,4 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Facts;
-using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Configuration.Releases;
@@ -14,14 +12,13 @@ using static EtcdHa.Core.Cluster.Rules.ClusterOperation;
 namespace EtcdHa.Core.Status.Advice;
 
 /// <summary>The commands that the diagnosis can recommend, each with the request that its cmdlet would submit.</summary>
-internal sealed class Proposals(StatusFacts facts)
+internal sealed partial class Proposals(StatusFacts facts)
 {
     public const string ImportCmdlet = "Import-EtcdCluster";
 
     public const string LongerTimeout = "run Get-EtcdCluster with a longer -Timeout";
     public const string SourceCluster = "SourceCluster";
 
-    private const string ConfirmsMemberList = "ConfirmMemberList";
     private const string UpdateClientsCmdlet = "Update-EtcdExternalConfig";
 
     public static string MoveManifestAside
@@ -33,10 +30,6 @@ internal sealed class Proposals(StatusFacts facts)
 
     /// <summary>Where the operator edits etcd's flags.</summary>
     public string Settings => Topology.ManagedBy == EtcdManager.EtcdHa ? "the topology" : "etcd's settings";
-
-    private bool HasCa => facts.Staged.Ca is not null;
-
-    private bool MustRollBack => facts.NeedsRollback || facts.IsBehindCache || RestoreRule.HasIntactMajority(facts);
 
     public static string Names(IEnumerable<EtcdMember> members) => string.Join(", ", members);
 
@@ -103,70 +96,6 @@ internal sealed class Proposals(StatusFacts facts)
     public Proposal IfPresentDataIsWanted(Proposal proposal)
         => proposal.If(Questions.PresentDataIsCorrect.About(facts.PresentData));
 
-    public Proposal Refresh()
-    {
-        const string Description =
-            "Update the topology and the staging folder from the hosts. This overwrites edits that were never applied.";
-        Proposal refresh = new Proposal(Description, ImportCmdlet).As(EtcdActionKind.Refresh).With("Refresh", true);
-
-        // The refresh reads from the hosts of the running cluster. If no cluster is running, any host with its files will do.
-        return refresh.When(facts.AreHostsSkipped || facts.Hosts.Any(CanRefreshFrom));
-    }
-
-    public Proposal DownloadCaKey()
-    {
-        CmdletCall download = new(ImportCmdlet) { Arguments = [("Refresh", true), ("IncludeCaKey", true)] };
-
-        // A refresh of the operator's topology would put the old addresses back in place of the new hosts.
-        if (Topology.Path is not null && facts.Staged.Topology is { } staged)
-        {
-            bool hasNewHosts = staged.Members.Any(member => !Topology.HasMemberAt(member.Address));
-            if (hasNewHosts)
-            {
-                download = download with { Topology = staged with { Path = facts.Staged.TopologyPath } };
-            }
-        }
-
-        const string Description = "Download the CA key, to issue certificates. Then run Get-EtcdCluster again.";
-        return Refresh() with { Description = Description, Cmdlet = download };
-    }
-
-    /// <summary>Returns the command that replaces a guessed topology.</summary>
-    public Proposal ImportFromOtherNode()
-    {
-        Proposal import = new Proposal("Import the cluster from one of them, preferably a healthy one.", ImportCmdlet)
-            .As(EtcdActionKind.Refresh).With("SshTarget", new Placeholder("other node"));
-        return IfOtherMember(import);
-    }
-
-    /// <summary>Returns the refresh that ends a guess, and drops members that the cluster has never removed.</summary>
-    public Proposal ConfirmMemberList()
-    {
-        Proposal confirm =
-            Refresh().With(ConfirmsMemberList, true) with { Description = "Confirm the member list, and go on with the present data." };
-        IEnumerable<EtcdMember> unlisted = Topology.Members.Where(member => facts.View.Find(member) is null);
-        EtcdMember[] dropped = [.. unlisted.Except(facts.ListVerdict.InDoubtWith(HostContent.OwnData))];
-        if (dropped.Length > 0)
-        {
-            confirm = confirm.Noting($"This removes {Names(dropped)} from the topology, which then matches the running cluster.");
-        }
-
-        if (facts.ListVerdict.InDoubtWith(HostContent.NoData).Length > 0)
-        {
-            // An unfinished restore may have stopped the API servers of the nodes that this drops.
-            confirm = IfHostsAreGone(IfPresentDataIsWanted(confirm))
-                .Noting("To use those nodes again, reset and join them with kubeadm.")
-                .When(facts.Hosts.All(host => host.Restore is null));
-        }
-
-        return Topology.MemberListGuessed ? IfNoOtherMember(confirm) : confirm;
-    }
-
-    /// <summary>Returns the refresh after which the topology lists only the members of the running cluster.</summary>
-    public Proposal AcceptRunningMembers() => facts.ListVerdict.InDoubtWith(HostContent.NoData).Length > 0
-        ? ConfirmMemberList()
-        : Refresh();
-
     /// <summary>Adds the condition for the hosts that a step would leave out because they do not answer.</summary>
     public Proposal IfHostsAreGone(Proposal step) => facts.Unreachable.Any() ? step.If(Questions.AreGone([.. facts.Unreachable])) : step;
 
@@ -195,21 +124,6 @@ internal sealed class Proposals(StatusFacts facts)
     public Proposal UpdateApiServers()
         => OnCluster("Point the API servers and kubeadm's configuration at the members.", UpdateClientsCmdlet, ConfigureClients)
             .When(Topology.ControlPlaneHosts().Count > 0 && Topology.ManagedBy != EtcdManager.Kubeadm);
-
-    public Proposal SupplySettings(EtcdMember member)
-    {
-        const string ByHand = "set the etcd version, dataDir and extraArgs in the topology file, and delete unknownSettings there.";
-        if (facts.HostOf(member)?.Etcd.NextStart is null)
-        {
-            return Manual(Effect.Reads, $"Because the manifest is missing, {ByHand}");
-        }
-
-        return Refresh() with
-        {
-            Description = "When the manifest is correct, read it again.",
-            Sequel = $"If the settings stay unknown, {ByHand}",
-        };
-    }
 
     public static Proposal CopyClientFiles(ControlPlaneCheck host)
     {
@@ -420,119 +334,6 @@ internal sealed class Proposals(StatusFacts facts)
     /// <summary>Returns the command that changes a member's name or address.</summary>
     public static Proposal Change(EtcdMember before, EtcdMember after)
         => OnMembers($"Change {before}.", "Set-EtcdMember", new ChangeMemberRequest(before, after));
-
-    /// <summary>Returns the command that restores the cluster on all hosts that can be changed.</summary>
-    /// <param name="source">The snapshot or the survivor, with the switches that it needs. With neither, the operator names a file.</param>
-    /// <param name="replacesRunning">Whether to roll back; null to do so if the cluster has lost data or could regain its quorum.</param>
-    public Proposal Restore(string description, RestoreRequest source, bool? replacesRunning = null)
-    {
-        EtcdMember[] lost = [.. Topology.Members.Where(member => IsLeftOut(member, source))];
-        EtcdMember[] targets = [.. Topology.Members.Except(lost)];
-
-        // The commands for a service have no switches, and state the consequence themselves.
-        bool canRaiseRevision = targets.Select(facts.ImageOf).All(RestoreRule.CanBumpRevision);
-        bool needsOldRevisionSwitch = !canRaiseRevision && Topology.ManagedBy != EtcdManager.Systemd;
-        RestoreRequest request = source with
-        {
-            Targets = targets,
-            ClusterName = Topology.ToString(),
-            RollsBack = source.OnlyMember is null && (replacesRunning ?? MustRollBack),
-            ConfirmsMemberList = facts.ListVerdict.Is(MemberListDoubt.MayBeIncomplete),
-            MayKeepRevision = source.MayKeepRevision || needsOldRevisionSwitch,
-        };
-        string[] gone =
-            [.. OldPeers.Of(facts, request, facts.Staged.Topology).Where(peer => !peer.MayBeSilent).Select(peer => peer.Address)];
-        request = request with { LostMembers = [.. lost.Select(member => member.Name), .. gone] };
-        Proposal restore = new(description, "Restore-EtcdCluster", request)
-        {
-            Members = [.. Topology.Members.Where(member => member.Name == source.Survivor)],
-        };
-        if (source.OnlyMember is { } only)
-        {
-            restore = restore.Noting($"{only} becomes a cluster of one member. Add new members afterwards.");
-        }
-
-        if (request.MayKeepRevision)
-        {
-            restore = restore.Noting("This etcd version cannot raise the revision, so Kubernetes keeps outdated objects until you restart "
-                + "all API servers, controllers and kubelets.");
-        }
-
-        if (gone.Length > 0)
-        {
-            restore = restore.If(Questions.NoMemberIsLeftAt.About(string.Join(", ", gone)));
-        }
-
-        if (request.ConfirmsMemberList)
-        {
-            restore = IfNoOtherMember(restore);
-        }
-
-        return AllowEndOfRollback(restore);
-    }
-
-    /// <summary>Returns the command that replaces the running members' data with that of one member.</summary>
-    public Proposal RollBackTo(EtcdMember survivor)
-        => Restore($"Restore the cluster from {DataOf(survivor)}.", new([]) { Survivor = survivor.Name }, replacesRunning: true)
-            .Discarding(
-                "data that only the other members have; it is renamed, not deleted", Questions.HasCorrectData.About(survivor));
-
-    /// <summary>Names a member's data with its revision.</summary>
-    public string DataOf(EtcdMember member)
-    {
-        MemberCopy? copy = facts.Copies.OfType<MemberCopy>().FirstOrDefault(one => one.Host == member);
-        return copy?.ToString() ?? $"the data of {member}";
-    }
-
-    /// <summary>Returns a snapshot with the switches without which a restore refuses it.</summary>
-    public RestoreRequest SourceOf(SavedSnapshot saved) => new([])
-    {
-        SnapshotPath = saved.Content.Path,
-        SkipsHashCheck = saved.Content.Integrity == EtcdSnapshotIntegrity.NoChecksum,
-        SourceCluster = facts.Roles.OwnerOf(saved) == Ownership.Ours ? null : saved.Identity.Name,
-    };
-
-    /// <summary>Returns the command that rolls back to the snapshot that a rollback has saved.</summary>
-    /// <param name="sourceCluster">The name of the snapshot's cluster; null if the snapshot has the topology's UID.</param>
-    /// <param name="lostMembers">The members that the operator has declared lost. The command declares no others lost.</param>
-    public Proposal UndoRollback(string snapshotPath, string? sourceCluster, IEnumerable<string> lostMembers, bool mayKeepRevision)
-    {
-        RestoreRequest source = new([]) { SnapshotPath = snapshotPath, SourceCluster = sourceCluster, MayKeepRevision = mayKeepRevision };
-        return Restore("Undo the rollback.", source, replacesRunning: true)
-            .Discarding("writes made since the rollback", Questions.DataBeforeRollbackIsWanted)
-            .When(Topology.Members.All(member => facts.CanChange(member) || lostMembers.Contains(member.Name)));
-    }
-
-    /// <summary>Returns the command that ends a break without a restore.</summary>
-    public Proposal KeepData()
-    {
-        KeepDataRequest request = new(Topology.Members, facts.Backups ?? [], facts.Snapshots);
-        Proposal keep = new Proposal("Accept the present data. No backup is deleted.", "Confirm-EtcdClusterData", request)
-            .With("ClusterName", Topology.ToString());
-        return facts.BackupFolder is { } folder ? keep.With("BackupPath", folder) : keep;
-    }
-
-    private bool IsLeftOut(EtcdMember member, RestoreRequest source)
-    {
-        // With a snapshot and -SingleMember, the command restores the only member that is not named as lost.
-        if (source.OnlyMember is not null && source.Survivor is null)
-        {
-            return member.Name != source.OnlyMember;
-        }
-
-        return !facts.CanChange(member);
-    }
-
-    private bool CanRefreshFrom(ExaminedHost host)
-    {
-        if (facts.RespondingClusterId is { } responding && responding != host.ClusterId)
-        {
-            return false;
-        }
-
-        bool isClusterUnknown = !HasCa && Topology.ClusterId is null;
-        return facts.Roles.OwnerOf(host) == Ownership.Ours || facts.Roles.Of(host) == HostRole.Member || isClusterUnknown;
-    }
 
     // The switch is never printed without its question.
     private Proposal AllowDataLoss(Proposal change, EtcdMember leaving) => facts.Data.HasDisputedData(leaving)
