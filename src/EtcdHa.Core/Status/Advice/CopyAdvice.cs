@@ -43,7 +43,7 @@ internal static class CopyAdvice
             return copy.Problem;
         }
 
-        if (RestoreAdvice.IsInUse(facts, copy))
+        if (CopyVerdict.IsInUse(facts, copy))
         {
             return "the cluster serves this data";
         }

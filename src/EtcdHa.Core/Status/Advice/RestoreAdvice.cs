@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
@@ -39,7 +38,7 @@ internal static class RestoreAdvice
     public static Proposal Use(StatusFacts facts, DataCopy copy, bool? replacesRunning = null)
     {
         Proposal step = FetchOrRestore(facts, copy, replacesRunning);
-        return step.Kind == EtcdActionKind.Restore ? AddQuestions(facts, copy, step) : step;
+        return step.Kind == EtcdActionKind.Restore ? RestoreQuestions.AddQuestions(facts, copy, step) : step;
     }
 
     /// <summary>Returns the step of <see cref="Use"/> as the planner has checked it, without the steps that would prepare it.</summary>
@@ -68,122 +67,6 @@ internal static class RestoreAdvice
         return facts.Commands.Restore(description, LimitToRemainingHosts(facts, source), replacesRunning);
     }
 
-    /// <summary>Checks whether a copy is the data that the cluster serves.</summary>
-    public static bool IsInUse(StatusFacts facts, DataCopy copy)
-    {
-        if (copy is not MemberCopy member || !facts.HasQuorum || !facts.IsHealthy(member.Host))
-        {
-            return false;
-        }
-
-        // For a healthy member, HasUidKey is set only if another member lacks the key. Its data then differs from that member's.
-        bool keepsKeyThatOthersLost = copy.Known?.HasUidKey == true;
-        return !keepsKeyThatOthersLost;
-    }
-
-    /// <summary>Checks whether a restore of a copy could give the cluster data that it lacks.</summary>
-    public static bool IsUseful(StatusFacts facts, DataCopy copy) => WhyNotUseful(facts, copy) is null;
-
-    private static string? WhyNotUseful(StatusFacts facts, DataCopy copy)
-    {
-        if (copy is not MemberCopy member)
-        {
-            return WhyFileIsNotUseful(facts, copy) ?? WhyTimelineIsNotUseful(facts, copy);
-        }
-
-        if (!member.IsReadable)
-        {
-            return facts.NeedsRollback ? "data that cannot be read is no reason to stop members that serve clients" : null;
-        }
-
-        return WhyMemberIsNotUseful(facts, member) ?? WhyTimelineIsNotUseful(facts, copy);
-    }
-
-    private static string? WhyMemberIsNotUseful(StatusFacts facts, MemberCopy copy)
-    {
-        if (IsInUse(facts, copy))
-        {
-            return "the cluster serves this data";
-        }
-
-        if (facts.Membership.IsSplit)
-        {
-            return "each side of a split has its own step";
-        }
-
-        if (facts.ListVerdict.Is(MemberListDoubt.StartedAlone))
-        {
-            return "no reachable node has other data than the node that has started alone";
-        }
-
-        // Data with the UID key may be from before the loss, even if the cluster has reached a higher revision since.
-        bool mayBeFromBeforeLoss = copy.Known?.HasUidKey == true;
-        if (facts.Data.Break is { } loss && !mayBeFromBeforeLoss && copy.Revision <= loss.Revision)
-        {
-            return "the member has lost the same data as the cluster";
-        }
-
-        if (facts.Topology.MemberListGuessed && copy.Revision <= KnownRevision.Empty)
-        {
-            return "the member is empty, and a node outside the topology may have the data";
-        }
-
-        return null;
-    }
-
-    private static string? WhyFileIsNotUseful(StatusFacts facts, DataCopy copy)
-    {
-        if (copy.Revision <= KnownRevision.Empty)
-        {
-            return "the copy is empty";
-        }
-
-        if (copy.Owner == Ownership.Foreign)
-        {
-            return "the copy is from another cluster";
-        }
-
-        if (copy.Owner == Ownership.Unknown && !facts.SharesMember(copy))
-        {
-            return "nothing links the copy to this cluster";
-        }
-
-        // If a break is on record, the copy's timeline shows whether it is from before or after that start.
-        bool hasStartedAlone = facts.ListVerdict.Is(MemberListDoubt.StartedAlone) && facts.Data.Break is null;
-        if (hasStartedAlone && copy.Owner == Ownership.Ours && copy.StoredMembers?.Count == 1)
-        {
-            return "the copy has one member, so it was made after the node started alone";
-        }
-
-        return null;
-    }
-
-    private static string? WhyTimelineIsNotUseful(StatusFacts facts, DataCopy copy)
-    {
-        if (copy.Relation == Relation.Elsewhere)
-        {
-            return facts.Copies.MayBeFromRealRecovery(copy) ? null : "the copy is from a rehearsal";
-        }
-
-        if (copy.Relation == Relation.AfterBreak)
-        {
-            if (facts.Data.Break is not null)
-            {
-                return "the cluster already serves the data from after the loss";
-            }
-
-            bool isBreakOfCurrentTimeline = copy.Timeline?.WithoutOpenBreak.Is(facts.History.Current) == true;
-            return isBreakOfCurrentTimeline ? null : "a restore has already dealt with this loss";
-        }
-
-        if (facts.Data.Break is { HasOldData: true } loss)
-        {
-            return copy.Revision > loss.Revision ? null : "the cluster has gone back in time, but not behind this copy";
-        }
-
-        return null;
-    }
-
     // Whether a start of the members that have data would bring back the right data.
     private static bool CanQuorumReturn(StatusFacts facts)
     {
@@ -204,7 +87,10 @@ internal static class RestoreAdvice
     private static List<Proposal> ProposeForCopies(StatusFacts facts)
     {
         DataCopy[] useful =
-            [.. facts.Copies.Where(copy => copy.Problem is null && !SalvageAdvice.IsDamagedOrSalvaged(copy) && IsUseful(facts, copy))];
+        [
+            .. facts.Copies.Where(
+                copy => copy.Problem is null && !SalvageAdvice.IsDamagedOrSalvaged(copy) && CopyVerdict.IsUseful(facts, copy)),
+        ];
         DataCopy[] ready = [.. useful.Where(copy => !MustBeFetched(copy))];
 
         // After an empty start, a copy may have only the new, empty cluster.
@@ -237,7 +123,7 @@ internal static class RestoreAdvice
             }
 
             // Otherwise, an operator who skips the question about that backup would restore older data unasked.
-            DataCopy? undescribed = ready.Where(IsUndescribed)
+            DataCopy? undescribed = ready.Where(RestoreQuestions.IsUndescribed)
                 .FirstOrDefault(other => CopyComparison.Compare(facts.History, other.Known, copy.Known).HasHigherRevision);
             if (undescribed is not null)
             {
@@ -296,8 +182,6 @@ internal static class RestoreAdvice
         return ready.Where(other => other.IsReadable && other.Relation >= Relation.RolledBack)
             .All(other => CopyComparison.Compare(facts.History, copy.Known, other.Known).MayBeBetter);
     }
-
-    private static bool IsUndescribed(DataCopy copy) => copy is SnapshotCopy { Snapshot.DescriptionProblem: not null };
 
     // A restore reads only a member's own database, and unencrypted files on the workstation.
     private static bool MustBeFetched(DataCopy copy)
@@ -399,7 +283,7 @@ internal static class RestoreAdvice
             Effect.Reads,
             "Restore a backup on new hosts, which EtcdHa then manages: use -Address with a new address for "
                 + $"each of {Proposals.Names(facts.Topology.Members)}. See about_EtcdHa_DisasterRecovery.");
-        return AddLoss(facts, restore.As(EtcdActionKind.Restore), "writes made since the backup");
+        return RestoreQuestions.AddLoss(facts, restore.As(EtcdActionKind.Restore), "writes made since the backup");
     }
 
     private static Proposal RestoreUnknownBackup(StatusFacts facts)
@@ -408,7 +292,7 @@ internal static class RestoreAdvice
         string hint = facts.Backups is null ? " To list your backups here, add -BackupPath." : "";
         RestoreRequest request = LimitToRemainingHosts(facts, new([]));
         Proposal restore = facts.Commands.Restore($"{reason}Restore the cluster from a backup.{hint}", request);
-        return AddLoss(facts, restore, "writes made since the snapshot");
+        return RestoreQuestions.AddLoss(facts, restore, "writes made since the snapshot");
     }
 
     private static bool MayMembersHaveData(StatusFacts facts)
@@ -419,107 +303,5 @@ internal static class RestoreAdvice
         }
 
         return !facts.OwnHosts.Any() || facts.OwnHosts.Any(host => MemberState.IsDataUninspected(facts.View, host.Member, host.Etcd));
-    }
-
-    private static Proposal AddQuestions(StatusFacts facts, DataCopy copy, Proposal restore)
-    {
-        string writes = LossOf(facts, copy);
-        if (copy.Relation == Relation.AfterBreak)
-        {
-            return restore.Discarding($"the data from before the loss, and {writes}", Questions.DataAfterBreakIsWanted);
-        }
-
-        if (copy.Relation == Relation.Elsewhere && copy.Timeline is { } otherTimeline)
-        {
-            return restore.Discarding(
-                $"{writes}, and what this cluster has written since that restore",
-                Questions.RestoreWasRecovery.About(otherTimeline.ClusterId));
-        }
-
-        bool offersDataAfterBreak = facts.Copies.Any(other => other.Relation == Relation.AfterBreak && IsUseful(facts, other));
-        if (offersDataAfterBreak && facts.Data.Break is null)
-        {
-            restore = restore.Discarding($"{writes}, and the data from after the loss", Questions.DataBeforeBreakIsWanted);
-        }
-        else
-        {
-            restore = AddLoss(facts, restore, writes);
-        }
-
-        if (IsUndescribed(copy))
-        {
-            restore = restore.If(Questions.UndescribedBackupIsWanted.About(Path.GetFileName(copy.Path)));
-        }
-
-        if (copy is SnapshotCopy { Relation: Relation.Unknown } unidentified)
-        {
-            return AskWhoseSnapshotItIs(unidentified, restore);
-        }
-
-        // An earlier restore may have replaced this cluster. A copy that does not descend from it is right only if it was a rehearsal.
-        if (facts.Successor is { } successor && copy.Timeline?.Includes(successor.Timeline) != true)
-        {
-            return restore.If(Questions.RestoreWasRehearsal.About(successor.Timeline.ClusterId));
-        }
-
-        return restore;
-    }
-
-    private static Proposal AskWhoseSnapshotItIs(SnapshotCopy copy, Proposal restore)
-    {
-        string members = string.Join(", ", copy.StoredMembers.SelectMany(member => member.PeerUrls));
-        if (copy.Owner == Ownership.Foreign)
-        {
-            return restore.If(Questions.ClusterReplacesOther.About(copy.Snapshot.Identity.Name, members));
-        }
-
-        return restore.If(Questions.SnapshotIsOfThisCluster.About(members));
-    }
-
-    private static string LossOf(StatusFacts facts, DataCopy copy)
-    {
-        if (copy.IsSalvaged)
-        {
-            return "the objects and the last writes that could not be salvaged";
-        }
-
-        if (copy.Revision is not { } revision)
-        {
-            return "possibly all data, because the member's database cannot be read";
-        }
-
-        // The revisions of two sides have nothing to do with each other.
-        if (copy is MemberCopy side && facts.HasQuorum && (facts.MayHaveLostData || facts.Data.HasDisputedData(side.Host)))
-        {
-            return $"all writes that are not in the database of {side.Host}, whatever their revision";
-        }
-
-        ExaminedHost? survivor = copy is MemberCopy member ? facts.HostOf(member.Host) : null;
-        string writes = survivor is null ? "writes made since the snapshot" : RestoreRule.LossOf(survivor);
-
-        bool isKnownToBeBehind = copy.Relation == Relation.History && facts.History.Highest > revision;
-        string upTo = isKnownToBeBehind ? $", up to at least {facts.History.Highest}" : "";
-        string check = copy.IsReadable ? "" : ". The restore verifies the member's database before it replaces any data";
-        return $"{writes} (after revision {revision}{upTo}){check}";
-    }
-
-    // The histories of a running cluster and the source have diverged, so even a source with a higher revision lacks some writes.
-    private static Proposal AddLoss(StatusFacts facts, Proposal restore, string writes)
-    {
-        if (facts.Membership.IsSplit)
-        {
-            return restore.Discarding(
-                $"{writes}. The data of all sides is renamed, and replaced", Questions.HasCorrectData.About("no side"));
-        }
-
-        if (facts.HasQuorum)
-        {
-            string kept = facts.Topology.ManagedBy == EtcdManager.Systemd ? "renamed" : "saved as a snapshot";
-            return restore.Discarding(
-                $"{writes}. The data that the cluster serves now is {kept}, and replaced",
-                Questions.PresentDataIsWrong.About(facts.PresentData));
-        }
-
-        return restore.Discarding(writes, Questions.NoNewerCopyExists);
     }
 }

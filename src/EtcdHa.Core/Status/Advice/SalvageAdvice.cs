@@ -178,7 +178,7 @@ internal static class SalvageAdvice
 
     private static IEnumerable<DataCopy> IntactCopies(StatusFacts facts) => facts.Copies
         .Where(copy => copy.IsReadable && copy.Problem is null)
-        .Where(copy => RestoreAdvice.IsUseful(facts, copy) && !HasOnlyNewCluster(facts, copy));
+        .Where(copy => CopyVerdict.IsUseful(facts, copy) && !HasOnlyNewCluster(facts, copy));
 
     private static int CountIntactMembers(StatusFacts facts)
         => IntactCopies(facts).OfType<MemberCopy>().Count(copy => facts.Members.Any(host => host.Member == copy.Host));
