@@ -185,7 +185,7 @@ internal static class CauseFindings
             return [byHand];
         }
 
-        if (MemberFindings.CanResetManifest(facts, host))
+        if (MemberAdvice.CanResetManifest(facts, host))
         {
             return [facts.Commands.InstallManifest(cause.Member).OrElse(byHand)];
         }

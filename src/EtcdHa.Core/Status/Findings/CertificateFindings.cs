@@ -321,7 +321,7 @@ internal static class CertificateFindings
         Proposal reissue = facts.Commands.Reissue(host.Member, leaves).When(areAllLeaves);
 
         // A renewal does not replace the CA, and does not correct a wrong path in the manifest.
-        bool needsMoreThanRenewal = problems.Any(problem => problem.IsOfCa) || MemberFindings.CanResetManifest(facts, host);
+        bool needsMoreThanRenewal = problems.Any(problem => problem.IsOfCa) || MemberAdvice.CanResetManifest(facts, host);
         Proposal renew = Renew($"Issue new certificates for {ShellSteps.Hosts}.", host.Member)
             .When(facts.IsCaKeyAvailable && !needsMoreThanRenewal);
 

@@ -466,7 +466,7 @@ internal static class QuorumFindings
     {
         ExaminedHost[] waiting = HostsThatMustWait(facts, intact);
         ExaminedHost[] down = [.. intact.Where(host => !host.Etcd.IsRunning).Except(waiting)];
-        ExaminedHost[] needManifest = [.. down.Where(host => !host.IsInstalled || MemberFindings.CanResetManifest(facts, host))];
+        ExaminedHost[] needManifest = [.. down.Where(host => !host.IsInstalled || MemberAdvice.CanResetManifest(facts, host))];
         ExaminedHost[] haveManifest = [.. down.Except(needManifest)];
         ExaminedHost[] needKubelet = [.. haveManifest.Where(host => !host.Etcd.IsKubeletRunning)];
         ExaminedHost[] crashLooping = [.. haveManifest.Where(host => DownMembers.IsCrashLooping(facts, host))];
