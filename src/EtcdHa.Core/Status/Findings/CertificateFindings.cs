@@ -1,6 +1,5 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Facts;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
@@ -87,21 +86,10 @@ internal static class CertificateFindings
         }
     }
 
-    /// <summary>
-    /// Checks whether the quorum is unknown because the members refuse EtcdHa's own client certificate. A member that is down refuses
-    /// nothing, so a majority is enough.
-    /// </summary>
-    public static bool IsClientRefused(StatusFacts facts)
-    {
-        int refusals = facts.Health.Count(row => row.IsClientRefused);
-        bool hasAnyAnswered = facts.Health.Any(row => row.MemberId is not null);
-        return QuorumRule.IsMajority(refusals, facts.Topology.Members.Count) && !hasAnyAnswered;
-    }
-
     public static IEnumerable<Finding> FindRefusedClientCertificate(StatusFacts facts)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
-        if (!IsClientRefused(facts) || !QuorumFindings.CanJudgeMembers(facts))
+        if (!QuorumVerdict.IsClientRefused(facts) || !QuorumVerdict.CanJudgeMembers(facts))
         {
             yield break;
         }

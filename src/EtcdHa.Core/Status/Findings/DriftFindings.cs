@@ -16,7 +16,7 @@ internal static class DriftFindings
     public static IEnumerable<Finding> FindDrift(StatusFacts facts)
     {
         // An unfinished operation makes the hosts differ on purpose, and LocalStateFindings reports an outdated topology.
-        if (HasUnfinishedOperation(facts) || IsTopologyOutdated(facts) || !QuorumFindings.CanJudgeMembers(facts))
+        if (HasUnfinishedOperation(facts) || IsTopologyOutdated(facts) || !QuorumVerdict.CanJudgeMembers(facts))
         {
             return [];
         }

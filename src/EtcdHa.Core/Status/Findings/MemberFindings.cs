@@ -16,7 +16,7 @@ internal static class MemberFindings
 {
     public static IEnumerable<Finding> FindMemberProblems(StatusFacts facts)
     {
-        if (!QuorumFindings.CanJudgeMembers(facts))
+        if (!QuorumVerdict.CanJudgeMembers(facts))
         {
             return FindUnreachableMembers(facts);
         }
@@ -82,7 +82,7 @@ internal static class MemberFindings
             };
         }
 
-        if (host?.Restore is not null && QuorumFindings.IsStoppedByRestore(facts) && !facts.HasQuorum)
+        if (host?.Restore is not null && UnfinishedRestore.IsStoppedByRestore(facts) && !facts.HasQuorum)
         {
             string effect = host.IsRestoredBy(host.Restore) ? "has replaced the member's data" : "has interrupted the member";
             return new Finding(MemberDown, Warning, member.Name, $"the unfinished restore {effect}") { CausedBy = RestoreUnfinished };

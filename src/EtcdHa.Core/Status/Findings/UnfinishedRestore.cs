@@ -74,6 +74,9 @@ internal sealed class UnfinishedRestore(StatusFacts facts, ExaminedHost[] marked
         return marked.Length > 0 ? new(facts, marked) : null;
     }
 
+    /// <summary>Checks whether the members must stay down until an unfinished restore is resumed or abandoned.</summary>
+    public static bool IsStoppedByRestore(StatusFacts facts) => Find(facts) is { KeepsClusterDown: true };
+
     /// <summary>Reports a restore that keeps other commands from running. It makes the topology differ from the hosts on purpose.</summary>
     public static IEnumerable<Finding> FindBlockingRestore(StatusFacts facts)
     {
