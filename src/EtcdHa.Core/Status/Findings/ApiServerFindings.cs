@@ -537,7 +537,7 @@ internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck hos
     {
         if (HasOtherCa())
         {
-            Proposal replace = CertificateFindings.FixApiServer(facts, host, EtcdCertificateState.WrongCa);
+            Proposal replace = CertificateAdvice.FixApiServer(facts, host, EtcdCertificateState.WrongCa);
             if (replace.Cmdlet is { } cmdlet)
             {
                 string target = host.Member?.Address ?? host.Host;
@@ -551,9 +551,9 @@ internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck hos
         {
             foreach (var problem in file.Findings)
             {
-                if (CertificateFindings.PreventsConnection(problem.State))
+                if (CertificateAdvice.PreventsConnection(problem.State))
                 {
-                    return ReportCause($"{file.Path}: {problem.Text}", CertificateFindings.FixApiServer(facts, host, problem.State));
+                    return ReportCause($"{file.Path}: {problem.Text}", CertificateAdvice.FixApiServer(facts, host, problem.State));
                 }
             }
         }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Facts;
-using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.Certificates;
@@ -15,8 +14,6 @@ namespace EtcdHa.Core.Status.Findings;
 /// <summary>Diagnoses the certificates of the members and of the API servers.</summary>
 internal static class CertificateFindings
 {
-    private const string RenewCmdlet = "Update-EtcdCertificate";
-
     /// <summary>Returns the earliest expiry time of all certificates that were checked; null unless one of them is a member's.</summary>
     public static DateTimeOffset? FirstExpiry(StatusFacts facts)
     {
@@ -70,12 +67,12 @@ internal static class CertificateFindings
         {
             yield return new Finding(
                 CertificateInvalid, Warning, null, $"the CA must be replaced before an upgrade: {string.Join("; ", ofCa)}",
-                RotateCa(facts));
+                CertificateAdvice.RotateCa(facts));
             yield break;
         }
 
         EtcdMember[] members = [.. problems.Select(problem => problem.Member).Distinct()];
-        Proposal replace = Renew("Renew the certificates.", members).When(facts.IsCaKeyAvailable)
+        Proposal replace = CertificateAdvice.Renew("Renew the certificates.", members).When(facts.IsCaKeyAvailable)
             .OrElse(Proposals.Manual(Effect.ReplacesKeys, "Have your CA issue new certificates.", members));
         foreach (IGrouping<EtcdMember, FileProblem> ofMember in problems.GroupBy(problem => problem.Member))
         {
@@ -101,7 +98,7 @@ internal static class CertificateFindings
             cause = GoCertificateRules.Problems(staged.Documents, isCaFile: false).FirstOrDefault(defaultValue: cause);
         }
 
-        Proposal renew = Renew("Renew the client certificate.", owner).With("Name", Name);
+        Proposal renew = CertificateAdvice.Renew("Renew the client certificate.", owner).With("Name", Name);
         Proposal replace = Proposals.Manual(
             Effect.Reads,
             $"Put a client certificate that etcd accepts, and its key, in {owner}/pki/{Name}.crt and .key in the staging folder. "
@@ -121,80 +118,27 @@ internal static class CertificateFindings
         where !IsReportedElsewhere(facts, certificate, problem.State)
         select ReportApiServerCertificate(facts, host, certificate, problem.State, problem.Text);
 
-    /// <summary>Checks whether a problem with an API server's certificate keeps it from connecting to etcd.</summary>
-    public static bool PreventsConnection(EtcdCertificateState state) => state is not (EtcdCertificateState.Expiring
-        or EtcdCertificateState.InsecurePermissions or EtcdCertificateState.Unsupported or EtcdCertificateState.CaExpiresFirst
-        or EtcdCertificateState.MultipleCas);
-
-    /// <summary>Returns the step that gives an API server valid etcd certificates.</summary>
-    public static Proposal FixApiServer(StatusFacts facts, ControlPlaneCheck host, EtcdCertificateState state)
-    {
-        const string Name = KubeadmCertificates.ApiServerClientName;
-        if (facts.Topology.ManagedBy == EtcdManager.Kubeadm && host.Member is { } node)
-        {
-            string task = $"Have the etcd CA issue {Name} again, and put it on {node}. Then restart the API server.";
-            return facts.Commands.Reissue(node, [Name]).OrElse(Proposals.Manual(Effect.ReplacesKeys, task));
-        }
-
-        if (facts.Topology.ManagedBy != EtcdManager.EtcdHa)
-        {
-            return Proposals.Manual(
-                Effect.ReplacesKeys, $"Replace that file on {host.Host}, with the tool that issued it. Then restart the API server.");
-        }
-
-        if (!ShouldRenewApiServerCertificate(facts, host, state))
-        {
-            return Proposals.CopyClientFiles(host);
-        }
-
-        Proposal renew = facts.Commands
-            .OnCluster("Renew the API servers' client certificate.", RenewCmdlet, ClusterOperation.RenewCertificates).With("Name", Name);
-        return host.IsListed ? renew : renew with { Sequel = $"Then run Get-EtcdCluster again, to copy it to {host.Host}." };
-    }
-
-    // The alternative is to copy the certificate from the staging folder, which needs no CA key.
-    private static bool ShouldRenewApiServerCertificate(StatusFacts facts, ControlPlaneCheck host, EtcdCertificateState state)
-    {
-        // The staging folder probably has the same unsupported certificate.
-        if (state == EtcdCertificateState.Unsupported)
-        {
-            return true;
-        }
-
-        if (state is not (EtcdCertificateState.Expiring or EtcdCertificateState.Expired))
-        {
-            return false;
-        }
-
-        if (host.IsListed && facts.Staged.HasCaKey)
-        {
-            return true;
-        }
-
-        string owner = facts.Topology.Members[0].Name;
-        CertificateDocument? staged = facts.Staged.Leaves.GetValueOrDefault((owner, KubeadmCertificates.ApiServerClientName))?.Document;
-        return staged is null || ExpiryFindingOf(facts, staged.NotAfter) is not null;
-    }
-
     private static IEnumerable<Finding> FindByExpiry(StatusFacts facts, EtcdFindingId id, EtcdFindingSeverity severity)
     {
-        HostCertificate[] due = [.. CertificatesOnHosts(facts).Where(certificate => ExpiryFindingOf(facts, certificate.NotAfter) == id)];
+        HostCertificate[] due =
+            [.. CertificatesOnHosts(facts).Where(certificate => CertificateAdvice.ExpiryFindingOf(facts, certificate.NotAfter) == id)];
 
         // A CA rotation replaces the other certificates too.
         if (due.FirstOrDefault(certificate => certificate.IsCa) is { } ca)
         {
-            yield return new Finding(id, severity, null, $"the CA certificate {DescribeExpiry(facts, ca.NotAfter)}", RotateCa(facts));
+            yield return new Finding(
+                id, severity, null, $"the CA certificate {DescribeExpiry(facts, ca.NotAfter)}", CertificateAdvice.RotateCa(facts));
             yield break;
         }
 
-        Proposal renew = Renew("Renew the certificates.", [.. due.Select(certificate => certificate.Member).Distinct()]);
+        Proposal renew = CertificateAdvice.Renew("Renew the certificates.", [.. due.Select(certificate => certificate.Member).Distinct()]);
         bool lacksKey = facts.Topology.ManagedBy == EtcdManager.EtcdHa && !facts.IsCaKeyAvailable;
         if (lacksKey)
         {
             renew = renew.Noting("This needs an external CA, or the CA key, which was not found.");
         }
 
-        Proposal rotate = RotateCa(facts).If(Questions.CaKeyIsLost).When(lacksKey);
+        Proposal rotate = CertificateAdvice.RotateCa(facts).If(Questions.CaKeyIsLost).When(lacksKey);
         foreach (IGrouping<EtcdMember, HostCertificate> ofMember in due.GroupBy(certificate => certificate.Member))
         {
             string subject = ofMember.Count() == 1 ? "the certificate" : "the first of the certificates";
@@ -203,7 +147,7 @@ internal static class CertificateFindings
             yield return new Finding(id, severity, ofMember.Key.Name, $"{subject} {names} {expiry}", renew, rotate);
         }
 
-        if (due.Length == 0 && FirstExpiryOnPorts(facts) is { } notAfter && ExpiryFindingOf(facts, notAfter) == id)
+        if (due.Length == 0 && FirstExpiryOnPorts(facts) is { } notAfter && CertificateAdvice.ExpiryFindingOf(facts, notAfter) == id)
         {
             yield return new Finding(
                 id, severity, null, $"a certificate {DescribeExpiry(facts, notAfter)}",
@@ -233,7 +177,7 @@ internal static class CertificateFindings
             EtcdCertificateState.Expired => CertificateExpired,
             _ => CertificateInvalid,
         };
-        EtcdFindingSeverity severity = PreventsConnection(state) ? Critical : Warning;
+        EtcdFindingSeverity severity = CertificateAdvice.PreventsConnection(state) ? Critical : Warning;
         string evidence = $"the API server's {certificate.Path} is {state}: {problem}";
 
         // A new certificate would outlive the CA too, and the CA's expiry gets its own finding in time.
@@ -250,7 +194,7 @@ internal static class CertificateFindings
             return new Finding(id, severity, host.Host, evidence);
         }
 
-        return new Finding(id, severity, host.Host, evidence, FixApiServer(facts, host, state));
+        return new Finding(id, severity, host.Host, evidence, CertificateAdvice.FixApiServer(facts, host, state));
     }
 
     private static IEnumerable<FileProblem> UnloadableFiles(ExaminedHost host) =>
@@ -310,7 +254,7 @@ internal static class CertificateFindings
 
         // A renewal does not replace the CA, and does not correct a wrong path in the manifest.
         bool needsMoreThanRenewal = problems.Any(problem => problem.IsOfCa) || MemberAdvice.CanResetManifest(facts, host);
-        Proposal renew = Renew($"Issue new certificates for {ShellSteps.Hosts}.", host.Member)
+        Proposal renew = CertificateAdvice.Renew($"Issue new certificates for {ShellSteps.Hosts}.", host.Member)
             .When(facts.IsCaKeyAvailable && !needsMoreThanRenewal);
 
         Proposal install = facts.Commands.InstallManifest(host.Member).When(HostKind.Of(facts.Topology) == HostKind.Dedicated) with
@@ -320,35 +264,6 @@ internal static class CertificateFindings
         Proposal restore = Proposals.Manual(
             Effect.ReplacesKeys, $"Restore the certificate files of {ShellSteps.Hosts} from a backup.", host.Member);
         return reissue.OrElse(renew).OrElse(install).OrElse(restore);
-    }
-
-    private static Proposal Renew(string description, params EtcdMember[] members)
-        => Proposals.OnMembers(description, RenewCmdlet, new(ClusterOperation.RenewCertificates, members));
-
-    private static Proposal RotateCa(StatusFacts facts)
-    {
-        Proposal rotate = facts.Commands.OnCluster("Replace the CA.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa);
-        CertificateDocument? ca = facts.Staged.Ca?.Document ?? facts.Members.Select(host => host.Ca?.Document).FirstOrDefault();
-
-        // An unfinished rotation already has its new CA.
-        if (ca is null || KubeadmCertificates.IsGeneratedCa(ca) || facts.Staged.IsRotatingCa)
-        {
-            return rotate;
-        }
-
-        return rotate.With("CertificatePath", new Placeholder("new CA certificate")).With("KeyPath", new Placeholder("new CA key"))
-            .Noting("Get a new CA for this cluster from your PKI. Without -CertificatePath and -KeyPath, the new CA is self-signed.");
-    }
-
-    // Returns null for a certificate that is valid for long enough.
-    private static EtcdFindingId? ExpiryFindingOf(StatusFacts facts, DateTimeOffset notAfter)
-    {
-        if (notAfter < facts.Now)
-        {
-            return CertificateExpired;
-        }
-
-        return notAfter < facts.Now + CertificateReview.ExpiryWarningPeriod ? CertificateExpiring : null;
     }
 
     private static string DescribeExpiry(StatusFacts facts, DateTimeOffset notAfter)
