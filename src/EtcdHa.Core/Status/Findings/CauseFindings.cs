@@ -82,7 +82,7 @@ internal static class CauseFindings
     // ApiServerFindings reports such a fault as the cause of the API server's failure.
     private static bool StopsApiServer(StatusFacts facts, HostCause cause) => facts.ControlPlane
         .Where(host => host.Member == cause.Member)
-        .SelectMany(host => ApiServerFindings.FaultsOf(host))
+        .SelectMany(host => ApiServerVerdict.FaultsOf(host))
         .Any(fault => fault.Evidence == cause.Evidence);
 
     // CertificateFindings reports the kubelet's expired certificate, with steps that also start the kubelet.

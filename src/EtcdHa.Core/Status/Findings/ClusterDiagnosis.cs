@@ -75,7 +75,7 @@ internal static class ClusterDiagnosis
         // Kubernetes
         KubeadmConfigFindings.FindOverriddenKubelets,
         KubeadmConfigFindings.FindDifferingFlags,
-        ApiServerFindings.FindUnreadableObjects,
+        ObjectFindings.FindUnreadableObjects,
         ApiServerFindings.Find,
         ControllerFindings.Find,
         ControllerHoldFindings.Find,

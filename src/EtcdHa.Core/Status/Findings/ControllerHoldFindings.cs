@@ -31,7 +31,7 @@ internal static class ControllerHoldFindings
         string scope = notHeld.Length > 0 ? $"but not on {Names(notHeld)}" : "so Kubernetes creates no Pods";
         string evidence = $"{Pods} are stopped on {Names(held)} for the restore of a salvaged backup, {scope}. {Summarize(forecast)}";
 
-        ControlPlaneCheck host = ApiServerFindings.BestHostForObjects(held) ?? held[0];
+        ControlPlaneCheck host = ApiServerVerdict.BestHostForObjects(held) ?? held[0];
         bool servesRestoredData = facts.HasQuorum && !UnfinishedRule.IsRestoring(facts);
         string? outage = servesRestoredData ? null : "etcd must serve the restored data first";
         Proposal retain = RetainVolumes(host) with { Blocker = outage };

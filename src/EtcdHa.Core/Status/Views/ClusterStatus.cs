@@ -35,7 +35,7 @@ internal static class ClusterStatus
             BackupSchedule = facts.Schedule,
             Alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()],
             PendingMembers = [.. facts.Quorum.Members.Where(m => m.IsLearner || !m.HasStarted).Select(m => m.DisplayName)],
-            ApiServers = [.. ApiServerFindings.DescribeStates(facts)],
+            ApiServers = [.. ApiServerVerdict.DescribeStates(facts)],
             ObjectRisks = ControlPlaneCheck.BestForecast(facts.ControlPlane)?.Risks ?? [],
             Findings = findings,
             NextSteps = [.. Planner.NextSteps(findings)],
