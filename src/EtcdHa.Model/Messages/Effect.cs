@@ -2,7 +2,7 @@ namespace EtcdHa;
 
 /// <summary>
 /// What a shell command or a manual task does. Unlike a cmdlet, it checks nothing when it runs, so the planner must decide beforehand
-/// whether it is safe. See "Printed commands" in ARCHITECTURE.md.
+/// whether it is safe. See Status/Advice/README.md in the core.
 /// </summary>
 [Flags]
 internal enum Effect
