@@ -205,7 +205,7 @@ internal static class ClusterRecorder
         ClusterRecord record = new(found.Timeline, uid, found.Revision) { HasUidKey = hasKey };
         StageIfWritable(() => Stage(new(facts.Staged.Path), record));
 
-        bool IsShownWithout(HostFacts host) => (facts with { Hosts = [.. facts.Hosts.Where(h => h != host)] }).Data.Break is not null;
+        bool IsShownWithout(HostFacts host) => facts.Without(host).Data.Break is not null;
     }
 
     public static Task WriteAsync(

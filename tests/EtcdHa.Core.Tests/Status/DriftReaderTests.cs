@@ -117,7 +117,7 @@ public sealed class DriftReaderTests
         StatusFacts facts = await ReadAsync(cluster);
 
         Assert.All(facts.Hosts[0].FileChecks, f => Assert.True(f.Passed, f.ToString()));
-        Assert.Null(facts.Drift);
+        Assert.Null(facts.Drift.OrNull);
         Wording.Approve(facts.Drift.WhyUnknown);
     }
 

@@ -47,30 +47,30 @@ public sealed class CallerTests
 
     // Unlike TypedDecisionTests, this rule does not depend on the names of variables, so it also finds a search in etcd's log.
     [Fact]
-    public void In_the_diagnosis_and_the_guards_only_AccessFindings_searches_in_a_string()
+    public void Neither_the_diagnosis_nor_the_guards_search_in_a_string()
     {
         string[] folders =
             ["Cluster.Quorum", "Cluster.History", "Cluster.Facts", "Cluster.Rules", "Status.Facts", "Status.Advice", "Status.Findings"];
 
-        // The commands for other tools decide nothing.
-        string[] callers = folders.SelectMany(folder => CompiledCode.TypesIn($"EtcdHa.Core.{folder}"))
-            .Where(type => type.Name != "SystemdInstructions").Callers(IsStringSearch);
+        string[] callers = folders.SelectMany(folder => CompiledCode.TypesIn($"EtcdHa.Core.{folder}")).Callers(IsStringSearch);
 
-        // It reads etcd's gRPC errors.
-        Assert.Equal(["AccessFindings"], callers);
+        // It writes commands for another tool, and decides nothing.
+        Assert.Equal(["SystemdInstructions"], callers);
     }
 
-    // The others ask what a verdict would be without one host, or for the hosts as a restore will leave them.
     [Fact]
-    public void Only_the_collectors_fill_the_facts()
+    public void Outside_the_status_only_the_collectors_fill_the_facts()
     {
-        string[] callers = CompiledCode.TypesIn("EtcdHa")
-            .Callers(method => method.DeclaringType.Name is "ClusterFacts" or "StatusFacts" && IsSetter(method));
+        IEnumerable<IType> others = CompiledCode.TypesIn("EtcdHa").Except(CompiledCode.TypesIn("EtcdHa.Core.Status"));
+        IEnumerable<IType> rules =
+            CompiledCode.TypesIn("EtcdHa.Core.Status.Advice").Concat(CompiledCode.TypesIn("EtcdHa.Core.Status.Findings"));
 
-        Assert.Equal(["x"], callers);
+        Assert.Equal(["ClusterFacts", "CopyReader", "FactCollector"], others.Callers(SetsFact));
+        Assert.Empty(rules.Callers(SetsFact));
     }
 
-    private static bool IsSetter(MethodMember method) => method.BareName().StartsWith("set_", StringComparison.Ordinal);
+    private static bool SetsFact(MethodMember method)
+        => method.DeclaringType.Name is "ClusterFacts" or "StatusFacts" && method.BareName().StartsWith("set_", StringComparison.Ordinal);
 
     private static bool IsTransport(IType type) => type.ImplementedInterfaces.Append(type).Any(each => each.Name == "ISshTransport");
 

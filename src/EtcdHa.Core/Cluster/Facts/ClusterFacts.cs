@@ -166,6 +166,9 @@ internal record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, IReadOnl
     public ClusterFacts WithFiles(IReadOnlyList<EtcdBackup>? backups, IReadOnlyList<SavedSnapshot> snapshots)
         => this with { Backups = backups, Snapshots = snapshots };
 
+    /// <summary>Returns what would be known if a host had not answered. It shows whether a verdict rests on that host alone.</summary>
+    public ClusterFacts Without(HostFacts host) => this with { Hosts = [.. Hosts.Where(other => other != host)] };
+
     public HostFacts? HostOf(EtcdMember member) => Hosts.FirstOrDefault(h => h.Member.Name == member.Name);
 
     /// <inheritdoc cref="EtcdManifest.ImageOf" path="/summary"/>

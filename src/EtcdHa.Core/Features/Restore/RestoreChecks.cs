@@ -80,10 +80,8 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
     {
         EtcdSnapshot? content = state.Source.Content;
         HostFacts[] hosts = [.. state.Members.Select(AsPlanned)];
-        ClusterFacts facts = new(context.Topology, new(context.StagingPath), hosts, context.Clock.GetUtcNow())
-        {
-            Snapshots = content is null ? [] : [new(content)],
-        };
+        ClusterFacts facts = new ClusterFacts(context.Topology, new(context.StagingPath), hosts, context.Clock.GetUtcNow())
+            .WithFiles(backups: null, content is null ? [] : [new(content)]);
         EtcdHaException? refusal = (request with { Targets = state.Members, SnapshotPath = content?.Path }).DataRefusal(facts);
         if (state.IsLive || state.Source.Survivor is not null)
         {

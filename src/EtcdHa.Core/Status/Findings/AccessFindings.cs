@@ -13,12 +13,6 @@ namespace EtcdHa.Core.Status.Findings;
 /// <summary>Diagnoses what keeps EtcdHa's commands from working on a cluster: etcd's authentication, and the locks of the hosts.</summary>
 internal static class AccessFindings
 {
-    // etcd returns most of these errors with the gRPC code Unknown, so only their text identifies them (server/auth/store.go).
-    private static readonly string[] AuthErrors = ["permission denied", "user not found", "user name not found", "user name is empty"];
-
-    /// <summary>Checks whether an error from etcd means that the client's user is missing or lacks the root role.</summary>
-    public static bool IsAuthError(string? error) => AuthErrors.Any(words => error?.Contains(words, StringComparison.Ordinal) == true);
-
     public static IEnumerable<Finding> FindDeniedPermission(StatusFacts facts)
     {
         const string User = KubeadmCertificates.HealthcheckClientUser;
@@ -26,7 +20,7 @@ internal static class AccessFindings
         // The reason of an unhealthy member can quote its log, where "permission denied" refers to a file.
         IEnumerable<string> comparisonErrors = facts.Data.Compared.Where(row => row.Member is not null && facts.IsHealthy(row.Member))
             .Select(row => row.Reason);
-        string? error = facts.Health.Select(row => row.StatusError).Concat(comparisonErrors).FirstOrDefault(IsAuthError);
+        string? error = facts.Health.Select(row => row.StatusError).Concat(comparisonErrors).FirstOrDefault(EtcdAuth.IsDenial);
         if (error is null)
         {
             yield break;

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.ControlPlane;
@@ -32,7 +33,7 @@ internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck hos
 
         bool hasFault = findings.Exists(finding => finding.Severity >= Warning || finding.Id == CheckFailed)
             || facts.ControlPlane.Any(host => host.Failure is not null || host.Stopped.Contains(StoppedControlPlane.ForExternalRestore));
-        if (facts.Kubernetes is Failed(var error) && !AccessFindings.IsAuthError(error))
+        if (facts.Kubernetes is Failed(var error) && !EtcdAuth.IsDenial(error))
         {
             findings.Add(new(CheckFailed, NotChecked, null, $"the API servers' leases were not read: {error}"));
         }

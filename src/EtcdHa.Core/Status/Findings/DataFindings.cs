@@ -42,7 +42,7 @@ internal static class DataFindings
         {
             yield return ReportDataLoss(facts);
         }
-        else if (facts.UidKeys is Failed(var error) && !AccessFindings.IsAuthError(error))
+        else if (facts.UidKeys is Failed(var error) && !EtcdAuth.IsDenial(error))
         {
             yield return new Finding(CheckFailed, NotChecked, null, $"the cluster was not checked for lost data: {error}");
         }

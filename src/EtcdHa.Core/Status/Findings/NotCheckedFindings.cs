@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Status.Advice;
@@ -87,7 +88,7 @@ internal static class NotCheckedFindings
     private static string? WhyAlarmsAreUnknown(EtcdQuorumMember member)
     {
         EtcdEndpointHealth? health = member.Health;
-        if (member.ServingState != EtcdServingState.Serving || AccessFindings.IsAuthError(health?.StatusError))
+        if (member.ServingState != EtcdServingState.Serving || EtcdAuth.IsDenial(health?.StatusError))
         {
             return null;
         }
@@ -111,7 +112,7 @@ internal static class NotCheckedFindings
     private static bool HasComparisonFailed(StatusFacts facts, EtcdDataComparison row)
     {
         bool isHealthy = row.Member is not null && facts.IsHealthy(row.Member);
-        return row.State == EtcdDataState.Unknown && isHealthy && !AccessFindings.IsAuthError(row.Reason);
+        return row.State == EtcdDataState.Unknown && isHealthy && !EtcdAuth.IsDenial(row.Reason);
     }
 
     private static IEnumerable<Finding> FindFailedChecks(StatusFacts facts)

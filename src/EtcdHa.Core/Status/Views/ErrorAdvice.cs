@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Engine;
@@ -6,7 +7,6 @@ using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Status.Advice;
 using EtcdHa.Core.Status.Facts;
-using EtcdHa.Core.Status.Findings;
 using static EtcdHa.EtcdError;
 
 namespace EtcdHa.Core.Status.Views;
@@ -25,7 +25,7 @@ internal static class ErrorAdvice
         or SurvivorDataMissing or CaRotationClusterUnhealthy or LeaderTransferFailed or SnapshotFailed or DatabaseSizeUnknown
         or UpgradeRefused or DataComparisonFailed or RestoreMemberListMismatch or ForceNewClusterSet or MemberListChanged
         or PeerCertificateExpired or DataDirectoryNotMounted or DataDirectoryUnreadable or MemberDataDisputed
-        || ErrorProposals.FindCommand(error) is not null || AccessFindings.IsAuthError(error.Message);
+        || ErrorProposals.FindCommand(error) is not null || EtcdAuth.IsDenial(error.Message);
 
     public static void Add(EtcdHaException error, EtcdClusterStatus status)
     {
