@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Host.Records;
 
@@ -118,7 +119,7 @@ internal sealed class DataVerdicts(ClusterFacts facts)
     /// <inheritdoc cref="Timeline.IsRestoredSince"/>
     public bool IsRestoredSince(string clusterId) => Timelines.Current?.IsRestoredSince(clusterId) == true;
 
-    /// <summary>Checks whether a member is down and may have data that the running members have lost. Its start would mix both.</summary>
+    /// <summary>Checks whether a member is down and has data that the running members have lost. Its start would mix both.</summary>
     public bool KeepsLostData(EtcdMember member)
     {
         if (Break is not { } loss || facts.HostOf(member) is not { } host || !facts.Roles.HasOwnData(host))
@@ -128,19 +129,42 @@ internal sealed class DataVerdicts(ClusterFacts facts)
 
         if (RevisionOf(host) is not { } copy)
         {
-            // A database that could not be read may be intact.
-            return host.Database is Failed;
+            return false;
         }
 
         bool keepsKeyThatClusterLost = copy.HasUidKey == true && !loss.HasOldData;
         return copy.Revision > loss.Revision || keepsKeyThatClusterLost;
     }
 
-    /// <summary>Checks whether the running members would send their writes to a member that <see cref="KeepsLostData"/>.</summary>
-    public bool WouldMixData(EtcdMember member) => KeepsLostData(member) && facts.Membership.EntryAt(member) is not null;
+    /// <summary>Like <see cref="KeepsLostData"/>, but also true after a loss if the member's database was not read in full.</summary>
+    public bool MayKeepLostData(EtcdMember member)
+    {
+        if (KeepsLostData(member))
+        {
+            return true;
+        }
 
-    /// <summary>Checks whether a member's data is known to differ from other members' data, and may be the correct one.</summary>
-    public bool HasDisputedData(EtcdMember member) => DisputedSides.Any(side => side.Contains(member)) || KeepsLostData(member);
+        if (Break is not { } loss || facts.HostOf(member) is not { } host || facts.IsUpToDate(member))
+        {
+            return false;
+        }
+
+        bool isUnread = host.Database switch
+        {
+            DatabaseSummary { Position: null } or Failed => true,
+            DatabaseSummary => host.HasUidKey is null && !loss.HasOldData,
+            NotRequested => host.Data.DatabaseSize is not null,
+        };
+        return isUnread && facts.Roles.HasOwnData(host) && !host.IsDamaged;
+    }
+
+    /// <summary>Checks whether the running members would send their writes to a member that <see cref="MayKeepLostData"/>.</summary>
+    public bool WouldMixData(EtcdMember member) => MayKeepLostData(member) && facts.Membership.EntryAt(member) is not null;
+
+    /// <summary>Checks whether a member's data may differ from other members' data, and be the correct one.</summary>
+    public bool HasDisputedData(EtcdMember member) => IsOnDisputedSide(member) || MayKeepLostData(member);
+
+    public bool IsOnDisputedSide(EtcdMember member) => DisputedSides.Any(side => side.Contains(member));
 
     /// <summary>
     /// Checks whether a member has bootstrapped again without its data, and waits for a quorum. Its database is that of a new member,

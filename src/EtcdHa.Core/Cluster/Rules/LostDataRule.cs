@@ -18,7 +18,7 @@ internal static class LostDataRule
     {
         if (facts.Data.WouldMixData(member))
         {
-            return Disputed(member);
+            return Disputed(facts, member);
         }
 
         return facts.Membership.EntryAt(member) is null ? null : UnknownRefusal(facts, member);
@@ -26,7 +26,7 @@ internal static class LostDataRule
 
     /// <summary>For an operation that gives up the member's data.</summary>
     public static EtcdClusterException? RemovalRefusal(ClusterFacts facts, EtcdMember member)
-        => facts.Data.HasDisputedData(member) ? Disputed(member) : UnknownRefusal(facts, member);
+        => facts.Data.HasDisputedData(member) ? Disputed(facts, member) : UnknownRefusal(facts, member);
 
     /// <summary>Returns the error for a part of the facts without which a loss of data would go unnoticed.</summary>
     public static EtcdClusterException NotRead(EtcdTopology topology, string reason)
@@ -35,7 +35,15 @@ internal static class LostDataRule
             Advice = "Nothing was changed. Run the command again. If it fails again, Get-EtcdCluster shows why.",
         };
 
-    private static EtcdClusterException Disputed(EtcdMember member) => new(EtcdError.MemberDataDisputed, member.Name) { Subject = member };
+    private static EtcdClusterException Disputed(ClusterFacts facts, EtcdMember member)
+    {
+        if (facts.Data.IsOnDisputedSide(member) || facts.Data.KeepsLostData(member))
+        {
+            return new(EtcdError.MemberDataDisputed, member.Name) { Subject = member };
+        }
+
+        return NotRead(facts.Topology, $"the running members have lost data, and the database of {member} could not be read");
+    }
 
     private static EtcdClusterException? UnknownRefusal(ClusterFacts facts, EtcdMember member)
     {

@@ -19,7 +19,7 @@ internal static class StartVerdict
             return RestoreIsUnfinished;
         }
 
-        if (members.FirstOrDefault(facts.Data.KeepsLostData) is { } withLostData)
+        if (members.FirstOrDefault(facts.Data.MayKeepLostData) is { } withLostData)
         {
             return $"that would start {withLostData}, and mix its data with that of the running members";
         }
@@ -54,7 +54,7 @@ internal static class StartVerdict
 
     /// <summary>Checks whether a member may run with the data that it has.</summary>
     public static bool MayRun(StatusFacts facts, EtcdMember member)
-        => !UnfinishedRule.IsRestoring(facts) && !facts.Data.KeepsLostData(member) && HasUsableData(facts, member);
+        => !UnfinishedRule.IsRestoring(facts) && !facts.Data.MayKeepLostData(member) && HasUsableData(facts, member);
 
     /// <summary>Also true for a member that needs no data, because it has not joined yet.</summary>
     public static bool HasUsableData(StatusFacts facts, EtcdMember member)

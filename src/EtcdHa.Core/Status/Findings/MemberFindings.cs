@@ -98,7 +98,7 @@ internal static class MemberFindings
             return ReportCopiedData(facts, host, original);
         }
 
-        if (facts.Data.KeepsLostData(member))
+        if (facts.Data.MayKeepLostData(member))
         {
             Proposal keepStopped = Proposals.Manual(
                 Effect.Reads, $"Do not start {member} before the restore. That would mix the data of both sides.", member);

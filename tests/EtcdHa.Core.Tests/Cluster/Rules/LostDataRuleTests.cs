@@ -1,8 +1,11 @@
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Staging;
 using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
+using EtcdHa.Core.Tests.Staging;
 using EtcdHa.Core.Tests.Status.Diagnosis;
 
 namespace EtcdHa.Core.Tests.Cluster.Rules;
@@ -59,11 +62,55 @@ public sealed class LostDataRuleTests
     [MemberData(nameof(Names))]
     public void After_a_loss_a_database_that_could_not_be_read_may_have_the_data(string name)
     {
-        StatusFacts unread = FactEdits.WithLastHost(OneDown, host => host with { Database = new Failed("no answer") });
-        StatusFacts afterLoss = unread with { UidKeys = unread.Data.Keys.ToDictionary(key => key.Key, _ => new UidKey(null, 1)) };
+        Func<ExaminedHost, ExaminedHost>[] gaps =
+        [
+            host => host with { Database = new Failed("no answer") },
+            host => host.WithPosition(null),
+            host => host.WithPosition(new(Revision: 3, Index: 9, Term: 1)) with { HasUidKey = null },
+        ];
 
-        Assert.Null(Requests[name].Refusal(unread));
-        Assert.Equal(EtcdError.MemberDataDisputed, Requests[name].Refusal(afterLoss)?.Id);
-        Assert.DoesNotContain(ClusterStatus.Of(afterLoss).Findings, finding => finding.Id == EtcdFindingId.CheckFailed);
+        Assert.All(gaps.Select(gap => FactEdits.WithLastHost(OneDown, gap)), unread =>
+        {
+            Assert.Null(Requests[name].Refusal(unread));
+            EtcdHaException? refusal = Requests[name].Refusal(AfterLoss(unread));
+            Assert.Equal(EtcdError.DataComparisonFailed, refusal?.Id);
+            Wording.Mentions(refusal!.Message, "infra2", "database");
+            Assert.DoesNotContain(ClusterStatus.Of(AfterLoss(unread)).Findings, finding => finding.Id == EtcdFindingId.CheckFailed);
+        });
     }
+
+    [Fact]
+    public void After_a_loss_the_status_offers_to_give_up_a_database_that_cannot_be_read()
+    {
+        StatusFacts facts = AfterLoss(FactEdits.WithLastHost(OneDown, host => host with { Database = new Failed("no answer") }));
+
+        IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
+
+        Assert.Contains(steps, step => step.Cmdlet == "Repair-EtcdMember" && step.Parameters.ContainsKey("AllowDataLoss"));
+        Assert.DoesNotContain(steps, step => step.Cmdlet == "Start-EtcdMember");
+    }
+
+    [Fact]
+    public void An_unread_database_does_not_confirm_a_break_that_only_one_host_shows()
+    {
+        using var temporary = new TemporaryFolder();
+        var staging = new StagingFolder(temporary["staging"]);
+        TopologyRecorder.WriteStaged(OneDown.Topology, staging.Path);
+        StatusFacts facts = AfterLoss(FactEdits.WithLastHost(OneDown, host => host with { Database = new Failed("no answer") }));
+        ExaminedHost witness = facts.Hosts[0] with { Records = [facts.Hosts[0].Records[0] with { Revision = 200 }] };
+        facts = facts with
+        {
+            Hosts = [witness, .. facts.Hosts.Skip(1).Select(host => host with { Records = [] })],
+            Snapshots = [],
+            Staged = facts.Staged with { Path = staging.Path },
+        };
+        Assert.NotNull(facts.Data.Break);
+
+        ClusterRecorder.StageBreak(facts);
+
+        Assert.False(File.Exists(staging.RecordPath));
+    }
+
+    private static StatusFacts AfterLoss(StatusFacts facts)
+        => facts with { UidKeys = facts.Data.Keys.ToDictionary(key => key.Key, _ => new UidKey(null, 5)) };
 }
