@@ -78,12 +78,15 @@ internal static class OldPeers
     private static IEnumerable<OldPeer> InTopologies(ClusterFacts facts, RestoreRequest request, EtcdTopology? staged)
     {
         EtcdTopology original = request.Original ?? facts.Topology;
+
+        // Without the keys, the member list may be that of data which has gone back in time.
+        bool isListCurrent = facts is { HasQuorum: true, Membership.Current.Count: > 1, Data.Break: null, UidKeys: not Failed };
         return from topology in new[] { original, staged }.OfType<EtcdTopology>()
                from member in topology.Members
                select new OldPeer(MemberUrl.Parse(member.PeerUrl(topology))! with { Host = member.Address }, "the earlier topology")
                {
                    Member = member,
-                   MayBeSilent = topology != original && facts is { HasQuorum: true, Membership.Current.Count: > 1, Data.Break: null },
+                   MayBeSilent = topology != original && isListCurrent,
                };
     }
 

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Text;
@@ -173,6 +174,16 @@ public sealed class OldPeersTests
         Assert.Empty(OldPeers.Of(facts, Restore(facts) with { IsCopy = true }, facts.Staged.Topology));
         Assert.Empty(OldPeers.Of(facts with { Snapshots = [new(local)] }, Restore(facts), facts.Staged.Topology));
         Assert.Empty(OldPeers.Of(facts with { Snapshots = [new(foreign)] }, Restore(facts), facts.Staged.Topology));
+    }
+
+    [Fact]
+    public void A_host_of_the_staged_topology_must_answer_unless_the_keys_show_that_no_data_is_lost()
+    {
+        StatusFacts facts = ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy]));
+        EtcdTopology staged = facts.Topology with { Members = [.. facts.Topology.Members, new("infra9", "10.0.0.99")] };
+
+        Assert.True(OldPeers.Of(facts, Restore(facts), staged).Single().MayBeSilent);
+        Assert.False(OldPeers.Of(facts with { UidKeys = new Failed("no answer") }, Restore(facts), staged).Single().MayBeSilent);
     }
 
     private static EtcdSnapshotMember MemberAt(string id, string url) => new(id, "other") { PeerUrls = [url] };
