@@ -93,7 +93,7 @@ internal sealed class MemberListFacts(ClusterFacts facts)
                 count > 1 && facts.MemberList?.Count == count && facts.Topology.Members.All(member => EntryAt(member) is not null);
 
             // Only a cluster from the kubeadm guide is expected to be empty, because it is built before its control plane.
-            bool mayBeWiped = facts.Topology.ManagedBy != EtcdManager.EtcdHa && RunsWithoutData;
+            bool mayBeWiped = facts.Topology.ManagedBy != EtcdManager.EtcdHa && (RunsWithoutData || facts.Served is Failed);
             return !isListed || mayBeWiped;
         }
     }

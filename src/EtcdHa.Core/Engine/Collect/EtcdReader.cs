@@ -74,6 +74,11 @@ internal sealed class EtcdReader(EtcdTopology topology, ClusterHosts hosts, IEtc
     {
         EtcdMember[] members = [.. facts.View.Answers.Where(row => row.MemberId is not null).Select(row => row.Member!)];
         ServedData?[] sizes = await Task.WhenAll(members.Select(member => FactLimits.OrAsync(CountAsync(member), _ => null)));
+        if (sizes.All(size => size is null))
+        {
+            return new Failed("no member has counted its keys");
+        }
+
         return members.Zip(sizes).Where(m => m.Second is not null).ToDictionary(m => m.First.Name, m => m.Second!);
 
         async Task<ServedData?> CountAsync(EtcdMember member) => await etcd.CallAsync(topology, member, ServedData.Read, cancellationToken);

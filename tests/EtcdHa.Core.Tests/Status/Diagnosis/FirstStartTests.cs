@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
@@ -91,6 +92,18 @@ public sealed class FirstStartTests
         };
 
         Assert.True(ClusterStatus.Of(facts).Findings.Single(finding => finding.Id == EtcdFindingId.MemberListGuessed).IsProblem);
+    }
+
+    [Fact]
+    public void Services_whose_keys_could_not_be_counted_confirm_no_guess()
+    {
+        StatusFacts facts = FactEdits.Healthy with
+        {
+            Topology = FactEdits.Healthy.Topology with { MemberListGuessed = true, ManagedBy = EtcdManager.Systemd },
+            Served = new Failed("no answer"),
+        };
+
+        Assert.True(facts.Membership.IsGuessed);
     }
 
     private static ChangeRequest Install(StatusFacts facts) => new(ClusterOperation.Install, facts.Topology.Members);
