@@ -15,6 +15,9 @@ internal sealed record CollectorOptions(int ThrottleLimit)
     /// <summary>Selects the hosts that get the whole connect timeout, even if they are silent.</summary>
     public Predicate<EtcdMember> NeedsHost { get; init; } = _ => false;
 
+    /// <summary>Whether the next use of a host gets the error of its inspection, instead of a second failed login.</summary>
+    public bool RemembersErrors { get; init; } = true;
+
     public HostReading ReadHost { get; init; } = (session, _, query, cancellationToken) => session.QueryAsync(query, cancellationToken);
 
     /// <summary>Null to wait for a slow quorum as long as a change would.</summary>

@@ -112,7 +112,7 @@ internal sealed class HostReader(EtcdTopology topology, ClusterHosts hosts, IEtc
         }
         catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
         {
-            if (e is EtcdHaException error)
+            if (e is EtcdHaException error && options.RemembersErrors)
             {
                 hosts.Remember(member, error);
             }

@@ -39,6 +39,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         new(context.Settings.ThrottleLimit)
         {
             NeedsHost = member => !request.LostMembers.Contains(member.Name),
+            RemembersErrors = false,
             ReadHost = ReadUsableHostAsync,
         },
         context.Clock);

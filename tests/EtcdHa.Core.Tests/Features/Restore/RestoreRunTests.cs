@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
@@ -283,6 +284,22 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Exception? error = await Record.ExceptionAsync(() => restore.ObserveAsync(Token));
 
         Assert.Equal(expected, error is null ? null : Assert.IsType<EtcdClusterException>(error).ErrorId);
+    }
+
+    [Fact]
+    public async Task A_lost_host_that_has_rejected_the_inspection_is_tried_again_by_the_next_check()
+    {
+        _cluster = await TestCluster.CreateAsync(3);
+        Cluster["infra2"].Install("sudo", "echo 'sudo: a password is required' >&2; exit 1");
+        await using EtcdClusterClient health = Health(Cluster.Hosts);
+        ClusterContext context = Cluster.Context(health: health);
+        RestoreRequest request = Survivor with { LostMembers = ["infra2"] };
+        using var inspector = new RestoreInspector(context, request, new RestoreChecks(context, request));
+
+        ClusterFacts facts = await inspector.ObserveHostsAsync(Token);
+
+        Assert.Equal(["infra2"], facts.HostErrors.Keys);
+        Assert.Null(Record.Exception(() => Cluster.Hosts.ThrowIfUnusable(Cluster.Topology.Members[2])));
     }
 
     [Theory]
