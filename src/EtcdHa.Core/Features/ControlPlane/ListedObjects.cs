@@ -8,8 +8,6 @@ internal sealed record ListedObjects
     /// <summary>The search ends at this many failures, because they then have a common cause, such as a wrong encryption key.</summary>
     public const int Many = 5;
 
-    public bool HasMany => Unreadable.Count >= Many;
-
     /// <summary>The number of volumes whose reclaim policy is not Retain; null if they could not be listed.</summary>
     public int? VolumesAtRisk { get; init; }
 
