@@ -5,7 +5,7 @@ using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Engine.Collect;
 
-/// <summary>The stages of one collection. A caller can begin its own reads as soon as the stage that they need has ended.</summary>
+/// <summary>The facts in the order in which they arrive, so that a caller can start its own queries before all are read.</summary>
 /// <param name="Inspected">The staging folder and the hosts.</param>
 /// <param name="Health">Ends when the members have answered their first health check, or have failed to.</param>
 /// <param name="Queried">Also etcd's view of the cluster.</param>

@@ -5,7 +5,7 @@ using EtcdHa.Core.Status.Facts;
 
 namespace EtcdHa.Core.Status.Collect;
 
-/// <summary>Tells the hosts that were too slow from those that were silent.</summary>
+/// <summary>Decides which hosts were too slow, and which did not answer at all.</summary>
 internal sealed class HostDelays(Inspection[] inspections, ClusterHosts hosts, FactLimits limits)
 {
     /// <summary>Decided at once, because a later connection of another check would change it.</summary>

@@ -65,7 +65,7 @@ internal sealed class StatusCollector(ClusterContext context, EtcdClusterClient 
         return options.SkipsHosts ? parts & ~FactParts.Hosts : parts;
     }
 
-    // Each read begins as soon as the stage that it needs has ended, so that all their waits overlap.
+    // Each query starts as soon as the facts that it needs have arrived, so that all their waits overlap.
     private async Task<StatusFacts> CollectAsync(EtcdTopology resolved, CancellationToken cancellationToken)
     {
         await using ControlPlaneReader apiServers = new(context, Limits);
