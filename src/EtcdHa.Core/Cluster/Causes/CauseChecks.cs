@@ -26,7 +26,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
     public bool IsAddingMember { get; init; }
 
     /// <summary>The minor version that the member's database needs; null if it was not read.</summary>
-    public int? DataMinor { get; init; }
+    public int? DataMinor { get; set; }
 
     public HostAnswer Answer => answer;
 

@@ -35,8 +35,8 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
     /// <inheritdoc cref="CauseChecks.IsAddingMember"/>
     public bool IsAddingMember { get; init; }
 
-    /// <summary>The minor versions that the members' databases need, if the caller has read them.</summary>
-    public IReadOnlyDictionary<EtcdMember, int?> DataMinors { get; init; } = new Dictionary<EtcdMember, int?>();
+    /// <summary>Returns the minor version that a member's database needs. It is called last, so the caller can read it meanwhile.</summary>
+    public Func<EtcdMember, Task<int?>> DataMinorOf { get; init; } = _ => Task.FromResult<int?>(null);
 
     /// <param name="suspects">The members that are not healthy.</param>
     /// <param name="others">The other members whose hosts are known to answer.</param>
@@ -53,6 +53,11 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         Probe?[] probed = await Task.WhenAll(withAddress.Select(from => ProbeAsync(from, withAddress, names, cancellationToken)));
         Probe[] probes = [.. probed.OfType<Probe>()];
         Link[] links = await DropRefusalsAfterExitAsync([.. probes.SelectMany(probe => probe.Links)], cancellationToken);
+
+        foreach (CauseChecks host in inspected)
+        {
+            host.DataMinor = await DataMinorOf(host.Member);
+        }
 
         List<HostCause> causes = [.. inspected.SelectMany(host => host.FindCauses())];
         causes.AddRange(names.Select(name => FindWrongName(name, withAddress, probes)).OfType<HostCause>());
@@ -122,11 +127,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
             queries.AddRange(CauseChecks.Queries(subject, isSuspect));
             HostAnswer answer = await session.QueryAsync([.. queries], cancellationToken, mayFail: true);
             var hostClock = ClockSample.Of(sent, clock.GetUtcNow(), answer.Values("clock"));
-            var host = new CauseChecks(subject, isSuspect, answer, hostClock)
-            {
-                DataMinor = DataMinors.GetValueOrDefault(member),
-                IsAddingMember = IsAddingMember,
-            };
+            var host = new CauseChecks(subject, isSuspect, answer, hostClock) { IsAddingMember = IsAddingMember };
 
             // An unreadable answer must throw here, where it costs only this host's results.
             host.FindCauses();

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Causes;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Host.PrintedCommands;
 using EtcdHa.Core.Host.Sessions;
 using EtcdHa.Core.Status.Facts;
@@ -6,7 +7,8 @@ using EtcdHa.Core.Status.Facts;
 namespace EtcdHa.Core.Status.Collect;
 
 /// <summary>The part of <see cref="StatusCollector"/> that chooses the hosts for a <see cref="CauseSearch"/>.</summary>
-internal sealed class CauseReader(StatusFacts facts, ClusterHosts hosts, TimeProvider clock)
+/// <param name="complete">The same facts with the members' databases, which are read during the search.</param>
+internal sealed class CauseReader(StatusFacts facts, Task<ClusterFacts> complete, ClusterHosts hosts, TimeProvider clock)
 {
     /// <summary>
     /// Runs nothing on a healthy cluster, unless it is stacked or has DNS names, or a member has restarted or does not answer directly.
@@ -29,7 +31,7 @@ internal sealed class CauseReader(StatusFacts facts, ClusterHosts hosts, TimePro
             Joining = [.. suspects.Where(member => facts.View.Find(member) is { HasStarted: false } or { IsLearner: true })],
             Replacements = replacements,
             Unreachable = [.. facts.Unreachable.Where(member => facts.ReplacementOf(member) is null)],
-            DataMinors = facts.OwnHosts.ToDictionary(host => host.Member, host => host.Summary.Minor),
+            DataMinorOf = async member => (await complete).HostOf(member)?.Summary.Minor,
         };
         FoundCauses found = await search.RunAsync(suspects, [.. own.Except(suspects)], cancellationToken);
         return found with

@@ -106,7 +106,7 @@ internal sealed class StatusCollector(ClusterContext context, EtcdClusterClient 
         HostDelays delays = new(await stages.Inspections, context.Hosts, Limits);
         StatusFacts queried = await querying;
         Task<FoundCauses> causes = options.ReadsHosts(StatusDepth.Diagnosis)
-            ? new CauseReader(queried, context.Hosts, context.Clock).ReadAsync(cancellationToken)
+            ? new CauseReader(queried, stages.Complete, context.Hosts, context.Clock).ReadAsync(cancellationToken)
             : Task.FromResult(FoundCauses.None);
         PeerChecks? peers = Diagnoses ? new(queried, etcd, Limits.Peer) : null;
         Task<string[]> listening = peers?.ListeningUnlistedAsync(cancellationToken) ?? Task.FromResult<string[]>([]);
@@ -185,7 +185,7 @@ internal sealed class StatusCollector(ClusterContext context, EtcdClusterClient 
             facts = await FactLimits.OrAsync(reading, _ => facts);
         }
 
-        bool countsKeys = facts.IsDetailed || facts.IsDataInQuestion;
+        bool countsKeys = facts.Served is NotRequested && (facts.IsDetailed || facts.IsDataInQuestion);
         return countsKeys ? facts with { Served = await Collector.CountKeysAsync(facts, cancellationToken) } : facts;
 
         bool IsWanted(OtherDatabase database) => readsAll || !OtherDatabase.IsLeftOnPurpose(database.Path);

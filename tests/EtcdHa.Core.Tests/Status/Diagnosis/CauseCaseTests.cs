@@ -47,6 +47,16 @@ public sealed class CauseCaseTests
     }
 
     [Fact]
+    public void Without_the_log_the_database_shows_that_etcd_is_older_than_its_data()
+    {
+        CauseCase one = CaseOf("image-older-than-the-data");
+
+        FoundCauses found = RecordedAnswers.Load(one.Recording).Replacing("cluster cannot be downgraded", "exit").Replay(one.Cluster());
+
+        Assert.Contains(found.Causes, cause => cause.Id == EtcdFindingId.EtcdOlderThanData);
+    }
+
+    [Fact]
     public void An_error_of_the_kubelet_that_starts_on_its_second_line_is_quoted()
     {
         CauseCase one = CaseOf("crashing-kubelet");

@@ -6,6 +6,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Causes;
 using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Host.Sessions;
@@ -145,7 +146,10 @@ internal sealed class RecordedAnswers
     private static async Task<FoundCauses> SearchAsync(StatusFacts facts, TimeProvider clock, Func<string, ISshTransport> connect)
     {
         await using ClusterHosts hosts = HostsOf(connect);
-        return await new CauseReader(facts, hosts, clock).ReadAsync(CancellationToken.None);
+
+        // The search begins before any database has been read.
+        StatusFacts early = facts.WithHosts(host => host with { Database = new NotRequested() });
+        return await new CauseReader(early, Task.FromResult<ClusterFacts>(facts), hosts, clock).ReadAsync(CancellationToken.None);
     }
 
     private static async Task<byte[]> RunOnLabHostAsync(string host, FakeCommand command, CancellationToken cancellationToken)
