@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The status of the scheduled backups on one host.</summary>
 /// <param name="Member">The member on the host.</param>
 /// <param name="State">The state of the scheduled backups on the host. The value is never <see cref="EtcdBackupScheduleState.Stale"/>. Only
-/// the leader's host takes backups, so it is normal for any other host to have only old backups.</param>
+/// the hosts of the leader and of one follower take backups, so it is normal for any other host to have only old backups.</param>
 /// <param name="Reason">The message from the last run of the backup service on the host. If the state is unknown, or if no backup was
 /// saved, this text explains why.</param>
 public sealed record EtcdBackupScheduleHost(EtcdMember Member, EtcdBackupScheduleState State, string Reason) : ICompactJson

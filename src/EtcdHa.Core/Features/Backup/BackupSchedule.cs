@@ -189,7 +189,7 @@ internal sealed class BackupSchedule(ClusterContext context)
 
         await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
 
-        // Only the leader's host takes backups, so all recent backups may be on a host that was just removed.
+        // Not every host takes backups, so all recent ones may be on hosts that have left.
         using var queryLimit = new CancellationTokenSource(QueryTimeout);
         EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, queryLimit.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
@@ -235,7 +235,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         return [.. changed];
     }
 
-    // The service runs first on the leader's host, which takes the backup. The other hosts then find a recent backup and take none.
+    // The service runs first on the leader's host, which takes the backup. Of the other hosts, only one then takes a second backup.
     private async Task RunNowAsync(
         IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings schedule, RunEvents reported, CancellationToken cancellationToken)
     {

@@ -12,10 +12,10 @@ namespace EtcdHa.Core.Host.BackupTimer;
 
 /// <summary>
 /// The script that a systemd timer runs on each host to back up etcd. The leader's host takes the backup and writes the time to an etcd
-/// key. The other hosts take a backup only if that time is too old or the cluster has no leader. The script runs the container's
-/// etcdctl in a <see cref="Confinement"/>, with etcd's own client certificate. It never leaves a partial file, and always writes a status
-/// file. <see cref="BackupCopy"/> then copies the backup to other storage. This folder also has the systemd units, and reads the backups
-/// that the timer has taken.
+/// key. One follower's host takes a second backup, so that one lost host does not take all backups with it. The other hosts take one only
+/// if the leader's is too old or the cluster has no leader. The script runs the container's etcdctl in a <see cref="Confinement"/>, with
+/// etcd's own client certificate. It never leaves a partial file, and always writes a status file. <see cref="BackupCopy"/> then copies the
+/// backup to other storage. This folder also has the systemd units, and reads the backups that the timer has taken.
 /// </summary>
 internal static class BackupScript
 {
@@ -49,6 +49,9 @@ internal static class BackupScript
     // Holds "MEMBER-ID UNIX-TIME" of the leader's last backup. The key is outside /registry, so Kubernetes does not see it.
     private const string RecordKey = "/etcdha/last-backup";
 
+    // The same for the follower that takes the second backup.
+    private const string SecondKey = "/etcdha/second-backup";
+
     // If the leader's last backup is older, the followers' hosts take backups too. It exceeds 1 because systemd adds a random delay of up
     // to a twelfth of the interval, and a timer can fire up to one minute late.
     private const double MaxAgeInIntervals = 1.25;
@@ -81,7 +84,7 @@ internal static class BackupScript
         time_of_day={{(int?)schedule.TimeOfDay?.TotalSeconds}}
         max_age={{(int)(schedule.Interval.TotalSeconds * MaxAgeInIntervals)}}
         folder={{Folder}} status={{StatusPath}} reserve={{Reserve}}
-        record_key={{RecordKey}} leader_test={{LeaderTest}}
+        record_key={{RecordKey}} second_key={{SecondKey}} leader_test={{LeaderTest}}
         uid_key={{ClusterUid.Key}} minimum_bump={{ClusterRecord.MinimumBump}}
         ca_file={{PosixShell.Quote(member.PathOf(topology, KubeadmCertificates.CaCertificateFile))}}
         client=

@@ -2,12 +2,12 @@
 # The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the functions uid, lacks_disk, enqueue, copy_queued,
 # those of processes.sh, cluster-records.sh, timeline.sh and backup-retention.sh, and these variables: $endpoint, $data, $ca_file, $client,
 # $client_key, $interval, $time_of_day, $leader_time, $max_age, $reserve, $folder, $status, $record_key, $leader_test and $uid_key.
-# It also adds is_enforcing and $selinux_hint, and $prunes_daily and $default_quota for backup-retention.sh.
+# It also adds $second_key, is_enforcing and $selinux_hint, and $prunes_daily and $default_quota for backup-retention.sh.
 # "confined FOLDER PROGRAM" runs a program without root rights. What that program prints or writes is not trusted either.
 
 mode=${1:-} started=$(date +%s)
 part=$folder/new.$(uname -n).part
-revision= size= sha256= is_leader= is_stopped=
+revision= size= sha256= is_leader= is_second= is_stopped=
 end() {
     trap - EXIT HUP INT TERM
     [ "$mode" != "$leader_test" ] || exit 1
@@ -24,13 +24,16 @@ end() {
 
     # Earlier backups are copied even if this run took no backup, for example because etcd is down.
     trap 'rm -rf -- "$part"*; exit 1' HUP INT TERM
-    copy_queued || { [ "$1" != 0 ] || record_failure; exit 1; }
+    copy_queued || { [ "$1" != 0 ] || [ -z "$is_leader" ] || record_failure; exit 1; }
     # If the record cannot be written, the other hosts take a backup too.
     [ "$1" != 0 ] || [ -z "$is_leader" ] || etcdctl put "$record_key" "$leader $started" > /dev/null || :
     exit "$1"
 }
-# After a failure on the leader, delete the record so that the other hosts take a backup.
-record_failure() { [ -z "$is_leader" ] || etcdctl del "$record_key" > /dev/null || :; }
+# After a failure, delete this host's record so that another host takes the backup.
+record_failure() {
+    [ -z "$is_leader" ] || etcdctl del "$record_key" > /dev/null || :
+    [ -z "$is_second" ] || etcdctl del "$second_key" > /dev/null || :
+}
 etcdctl() { confined '' "$tool" "$@"; }
 # mount has the reason in its first line, and etcdctl in its last one, after log lines in JSON.
 failure() {
@@ -72,8 +75,8 @@ esac
 export LC_ALL=C ETCDCTL_ENDPOINTS="$endpoint" ETCDCTL_CACERT="$ca_file"
 export ETCDCTL_CERT="$client" ETCDCTL_KEY="$client_key"
 output=$(etcdctl endpoint status --write-out=fields 2>&1) || end 1 "$(failure)"
-leader=$(field Leader)
-[ "$leader" != "$(field MemberID)" ] || is_leader=yes
+leader=$(field Leader) member=$(field MemberID)
+[ "$leader" != "$member" ] || is_leader=yes
 if [ "$mode" = "$leader_test" ]; then trap - EXIT; [ -n "$is_leader" ] && exit 0 || exit 1; fi
 cluster=$(printf %x "$(field ClusterID)")
 # A host that takes no backup now may have those of its time as the leader.
@@ -124,21 +127,39 @@ identify() {
     fi
 }
 
+# Checks whether the time in a record is at most this old. A record from the future comes from a wrong clock, and does not count.
+is_recent() { # TIME SECONDS
+    case $1 in '' | *[!0-9]* | 0*) return 1 ;; esac
+    [ $((started - $1)) -ge -300 ] && [ $((started - $1)) -le "$2" ]
+}
+# Succeeds if this follower takes the second backup. It keeps that task until it fails or becomes the leader.
+claim_second() {
+    second=$(etcdctl get "$second_key" --print-value-only) || return 0
+    case ${second%% *} in "$member" | "$leader") ;; *) ! is_recent "${second#* }" "$second_age" || return 1 ;; esac
+    # The replaced value shows whether another follower has claimed the task in the meantime.
+    replaced=$(etcdctl put --prev-kv "$second_key" "$member $started") || return 0
+    replaced=$(printf '%s\n' "$replaced" | sed -n 3p)
+    [ -z "$replaced" ] || [ "$replaced" = "$second" ]
+}
+
 if [ "$leader" != 0 ] && [ -z "$is_leader" ]; then
     [ "$(field IsLearner)" != true ] || end 0 'this member is a learner'
     # Any host may be the leader's after a break, so each one keeps its record up to date.
     identify
     # With a time of day, all timers fire together. Only a backup since that time counts, with a margin for clock differences.
     due=$((started - (started - ${time_of_day:-0}) % interval))
+    second_age=$max_age
     [ -z "$time_of_day" ] || max_age=$((started - due + 300))
     while :; do
         # The read is linearizable. If it fails, this member may be behind, so treat it like a member without a leader.
         record=$(etcdctl get "$record_key" --print-value-only) || leader=0
         taken=${record#"$leader "}
         case $taken in '' | *[!0-9]* | 0*) taken=0 ;; esac
-        age=$((started - taken))
-        # A record from the future comes from a wrong clock, and does not count.
-        [ "$age" -lt -300 ] || [ "$age" -gt "$max_age" ] || end 0 'the leader is on another host, which has taken a recent backup'
+        if is_recent "$taken" "$max_age"; then
+            claim_second || end 0 'the hosts of the leader and of another member take the backups'
+            is_second=yes
+            break
+        fi
         # Wait for the leader's host, unless it has no record because its last backup failed.
         [ -n "$time_of_day" ] && [ "$taken" != 0 ] && [ "$(date +%s)" -lt $((due + leader_time)) ] || break
         sleep 5
@@ -173,7 +194,8 @@ sync -- .
 
 prune
 leave_room_for_quota "$status_quota" "$database_size"
-enqueue || end 1 "saved $name, but could not queue the backup for the copy command; see journalctl -u etcdha-backup"
+# The leader has recorded its backup only after the copy to other storage.
+[ -n "$is_second" ] || enqueue || end 1 "saved $name, but could not queue the backup for the copy command; see journalctl -u etcdha-backup"
 ! is_open "$timeline" || end 0 "saved $name after a break in the cluster's history; run Get-EtcdCluster"
 [ $with_leader = true ] || end 0 "saved $name without a leader, so its data may be outdated"
 end 0 "saved $name"

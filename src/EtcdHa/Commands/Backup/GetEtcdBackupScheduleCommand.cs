@@ -23,7 +23,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Show the backup status of each host</summary>
 /// <code>(Get-EtcdBackupSchedule ./etcd.yaml).Hosts</code>
-/// <para>The leader's host normally takes the backups. A follower's host may therefore have only old backups, or none.</para>
+/// <para>The hosts of the leader and of one follower take the backups. Another host may have only old backups, or none.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdBackupSchedule")]
 [OutputType(typeof(EtcdBackupSchedule))]

@@ -11,17 +11,18 @@ namespace EtcdHa.Commands;
 /// <summary>Schedules automatic backups with a systemd timer on each host.</summary>
 /// <remarks>
 /// <para>Scheduled backups do not need the workstation. Once per backup interval, the leader's host saves a snapshot and verifies it. That
-/// host then writes the time of the backup to the etcd key /etcdha/last-backup. The other hosts take a backup only if the current leader
-/// has not recorded a backup within the interval, or if there is no leader.</para>
+/// host then writes the time of the backup to the etcd key /etcdha/last-backup. One follower's host saves a second snapshot, and records
+/// that in /etcdha/second-backup. The other hosts take a backup only if the current leader has not recorded a backup within the interval,
+/// or if there is no leader. The hosts never log in to each other.</para>
 /// <para>Each host runs etcdctl from the etcd container, with a client certificate that is already on the host. A backup that would fill
 /// the disk is skipped.</para>
 /// <para>A new schedule also keeps one backup for each of the last 7 days. A host deletes these daily backups, oldest first, if its disk
 /// lacks the room for a new backup or for etcd's quota.</para>
 /// <para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount
-/// point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so specify -CopyCommand, or
-/// download the backups regularly with Copy-EtcdBackup.</para>
-/// <para>With -CopyCommand, the host copies each backup to other storage, together with the topology and the CA certificate. Before the
-/// cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays
+/// point. The backups contain every secret of the cluster. To keep them if all hosts are lost, specify -CopyCommand, or
+/// download them regularly with Copy-EtcdBackup. Get-EtcdBackup lists them.</para>
+/// <para>With -CopyCommand, the host copies each backup except the second to other storage, with the topology and the CA certificate. Before
+/// the cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays
 /// on the host, and the next run retries the copy. Get-EtcdBackupSchedule and Get-EtcdCluster report the failure. To retry the copy
 /// immediately, run this cmdlet again.</para>
 /// <para>A new copy command needs -EncryptionCertificatePath. To copy every Secret without encryption, specify an empty string.</para>

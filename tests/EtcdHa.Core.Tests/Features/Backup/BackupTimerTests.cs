@@ -83,7 +83,7 @@ public sealed class BackupTimerTests
         Assert.Equal((true, Schedule), (added.IsEnabled, added.Settings));
     }
 
-    // Only the leader's host takes backups, so the only recent backup can be on the host that left.
+    // Not every host takes backups, so the only recent backup can be on the host that left.
     [Theory]
     [InlineData(null, 1)]
     [InlineData(13, 1)]

@@ -19,6 +19,7 @@ public sealed class BackupScriptTests
     private const int Now = 1_800_000_000;
     private const int Hour = 3600;
     private const string Uid = "00000000-0000-0000-0000-00000000000a";
+    private const string SecondKey = "/etcdha/second-backup";
     private const string CaPath = "/etc/kubernetes/pki/etcd/ca.crt";
 
     private static readonly EtcdBackupScheduleSettings Copying
@@ -29,7 +30,7 @@ public sealed class BackupScriptTests
     private string _writes = "";
     private string _api = "";
 
-    // The interval is 6 hours, so a record is recent for 7.5 hours.
+    // The interval is 6 hours, so a record is recent for 7.5 hours. Another follower has taken the second backup.
     [Theory]
     [InlineData(2, 2, 7 * Hour, false)]
     [InlineData(2, 2, 8 * Hour, true)]
@@ -47,6 +48,61 @@ public sealed class BackupScriptTests
 
         Assert.Equal((0, expected), (exitCode, Directory.GetFiles(host[BackupScript.Folder], "*.db").Length == 1));
         Assert.Equal(leader == 1 ? $"put /etcdha/last-backup 1 {Now}\n" : "", _writes);
+    }
+
+    // The leader has the ID 2, and has just taken a backup.
+    [Theory]
+    [InlineData(null, 0, true)]
+    [InlineData(1, Hour, true)] // This member stays the second one.
+    [InlineData(3, 7 * Hour, false)]
+    [InlineData(3, 8 * Hour, true)]
+    [InlineData(3, -Hour, true)] // The record is from the future.
+    [InlineData(2, Hour, true)] // The second member has become the leader.
+    public async Task A_follower_takes_the_second_backup_unless_another_follower_has_a_recent_one(int? takenBy, int age, bool expected)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/run/second", takenBy is null ? "" : $"{takenBy} {Now - age}");
+
+        int exitCode = await RunAsync(host, leader: 2, $"2 {Now - Hour}");
+
+        Assert.Equal((0, expected), (exitCode, (await BackupsAsync(host)).Count == 1));
+        Assert.Equal(expected ? $"put --prev-kv {SecondKey} 1 {Now}\n" : "", _writes);
+    }
+
+    [Fact]
+    public async Task Of_two_followers_that_start_together_only_the_first_takes_the_second_backup()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/run/second", "");
+        host.Write("/run/second-meanwhile", $"3 {Now}");
+
+        Assert.Equal(0, await RunAsync(host, leader: 2, $"2 {Now - Hour}"));
+
+        Assert.Empty(await BackupsAsync(host));
+    }
+
+    [Fact]
+    public async Task A_second_backup_that_fails_leaves_the_task_to_another_follower()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/run/second", "");
+        host.Write("/run/save-fails", "");
+
+        Assert.Equal(1, await RunAsync(host, leader: 2, $"2 {Now - Hour}"));
+
+        Assert.EndsWith($"\ndel {SecondKey}\n", _writes, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_second_backup_is_not_copied_to_other_storage_too()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/run/second", "");
+
+        Assert.Equal(0, await RunAsync(host, leader: 2, $"2 {Now - Hour}", Copying));
+
+        Assert.Single(await BackupsAsync(host));
+        Assert.False(Directory.Exists(host["/run/offsite"]));
     }
 
     [Theory]
@@ -379,6 +435,9 @@ public sealed class BackupScriptTests
         }
         string snapshot = Convert.ToBase64String([.. "data"u8, .. SHA256.HashData("data"u8)]);
         host.Install("date", $"if [ \"$1\" = +%s ]; then echo {Now}; else exec /usr/bin/date \"$@\"; fi");
+        string second = Setting("second") ?? $"3 {Now}";
+        string replaced = Setting("second-meanwhile") ?? second;
+
         // The fake etcdctl is confined, so it can read no file of the host, and reports through its error output.
         host.Write("/run/image/etcdctl", $"""
             #!/bin/sh
@@ -386,10 +445,16 @@ public sealed class BackupScriptTests
             case $1 in
                 endpoint) printf '"%s" : %s\n' ClusterID 12 MemberID 1 Leader {leader} Revision {revision} DBSize 4 IsLearner false \
                     {(Setting("quota-in-status") is { } quota ? $"DBSizeQuota {quota}" : "")} ;;
-                get) if [ "$2" = {ClusterUid.Key} ]; then echo '{Setting("uid") ?? Uid}'; else echo '{record}'; fi ;;
+                get) case $2 in
+                    {ClusterUid.Key}) echo '{Setting("uid") ?? Uid}' ;;
+                    {SecondKey}) echo '{second}' ;;
+                    *) echo '{record}' ;;
+                    esac ;;
                 snapshot) {(Setting("save-fails") is null ? $"echo {snapshot} | base64 -d > \"$3\"" : "false")} ;;
                 version) [ "$ETCDCTL_API" = 3 ] && echo "etcdctl version: {Setting("version") ?? "3.5.16"}" ;;
-                *) echo "write|$*" >&2; echo "api|$ETCDCTL_API" >&2 ;;
+                *) echo "write|$*" >&2; echo "api|$ETCDCTL_API" >&2
+                    # etcdctl prints OK, and then the key and the value that it has replaced, if any.
+                    [ "$2" != --prev-kv ] || printf '%s\n' OK {(replaced.Length == 0 ? "" : $"\"$3\" '{replaced}'")} ;;
             esac
             """, "755");
         File.Delete(host["/run/etcd"]);

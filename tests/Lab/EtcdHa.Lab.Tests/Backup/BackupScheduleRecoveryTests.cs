@@ -22,8 +22,11 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         Build();
 
-        // The host that is replaced has the only backup.
-        LabHost lost = hosts.Take(3).Single(host => host.Root("ls /var/lib/etcdha/backups").Length > 0);
+        // The host that is replaced has the only backup that is left.
+        LabHost[] withBackup = [.. hosts.Take(3).Where(host => host.Root("ls /var/lib/etcdha/backups").Length > 0)];
+        Assert.Equal(2, withBackup.Length);
+        withBackup[1].Root("rm /var/lib/etcdha/backups/*");
+        LabHost lost = withBackup[0];
         lost.Root("rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.2; done");
         Run($"Repair-EtcdMember -Member {lost.Name} -Address {hosts[3].Address} -Confirm:$false");
         RequireBackups(hosts: 3);

@@ -19,7 +19,8 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         EtcdBackupSchedule schedule = Schedule("Register", "-Interval 15m -KeepLast 2");
         LabHost leader = Leader;
         Assert.Equal((EtcdBackupScheduleState.Ok, TimeSpan.FromMinutes(15), ""), (schedule.State, schedule.Interval, schedule.Reason));
-        Assert.Equal([leader.Name], schedule.Hosts.Where(h => h.LastBackup is not null).Select(h => h.Member.Name));
+        string[] withBackup = [.. schedule.Hosts.Where(h => h.LastBackup is not null).Select(h => h.Member.Name)];
+        Assert.Equal((2, true), (withBackup.Length, withBackup.Contains(leader.Name)));
         Assert.InRange(schedule.NextRun!.Value - schedule.Time, TimeSpan.Zero, TimeSpan.FromMinutes(17));
         string[] placed = [.. Hosts.Select(h => h.Fingerprint())];
         Schedule("Register", "-Interval 15m -KeepLast 2");
@@ -46,11 +47,12 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal("2 600", leader.Root($"echo $(ls {Folder}/*.db | wc -l) $(stat -c %a {Folder}/*.db | sort -u)"));
 
         Session.Set("backups", Path.Combine(Cluster.Folder, "scheduled"));
-        IReadOnlyList<EtcdBackup> backups = Run<EtcdBackup>("$topology | Copy-EtcdBackup $backups -Newest 9 -StagingPath $staging");
+        string fromLeader = $"-Member {leader.Name} -StagingPath $staging";
+        IReadOnlyList<EtcdBackup> backups = Run<EtcdBackup>($"$topology | Copy-EtcdBackup $backups -Newest 9 {fromLeader}");
         Assert.Equal(2, backups.Count);
         Assert.All(backups, b => Assert.Equal(
             (true, true, EtcdSnapshotHashCheck.Match, leader.Name), (b.IsVerified, b.IsComplete, b.Snapshot.HashCheck, b.Source)));
-        Assert.Equal(backups[0], Run<EtcdBackup>("$topology | Copy-EtcdBackup $backups -StagingPath $staging").Single());
+        Assert.Equal(backups[0], Run<EtcdBackup>($"$topology | Copy-EtcdBackup $backups {fromLeader}").Single());
         Assert.Equal(backups, Run<EtcdBackup>("Get-EtcdBackup $backups"));
 
         Assert.Equal(EtcdBackupScheduleState.Missing, Schedule("Unregister").State);
@@ -75,7 +77,8 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
             Assert.Equal((EtcdClusterState.Degraded, Assert.Single(status.Problems)), (status.State, status.Reason));
             Assert.EndsWith($"{EtcdBackupScheduleState.Failing}: {failing.Reason}", status.Reason, StringComparison.Ordinal);
 
-            leader.Root($"cd {Folder}; for file in *.db; do mv \"$file\" \"$(echo \"$file\" | sed s/-20..-/-2020-/)\"; done");
+            Parallel.ForEach(Hosts, host => host.Root(
+                $"cd {Folder}; for file in $(ls | grep [.]db$); do mv $file $(echo $file | sed s/-20..-/-2020-/); done"));
             EtcdBackupSchedule stale = Schedule("Get");
             Assert.Equal((EtcdBackupScheduleState.Stale, 2020), (stale.State, stale.LastBackup?.Year));
             Assert.Contains(failing.Reason, stale.Reason, StringComparison.Ordinal);
@@ -169,8 +172,8 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
     {
         Schedule("Register");
         LabHost leader = Leader;
-        LabHost[] followers = [.. Hosts.Where(h => h != leader)];
-        Assert.False(TakesBackup(followers[0]));
+        LabHost[] followers = [.. Hosts.Where(h => h != leader).OrderBy(TakesBackup)];
+        Assert.Equal([false, true], followers.Select(TakesBackup));
 
         using (leader.Inject($"mount -t tmpfs -o size=100m none {Folder}", $"umount {Folder}"))
         {
@@ -186,7 +189,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Assert.True(TakesBackup(followers[0]));
 
         Run($"$topology | Move-EtcdLeader -To {followers[0].Name} -StagingPath $staging -Confirm:$false").RequireNoErrors();
-        Assert.True(TakesBackup(followers[1]));
+        Assert.True(TakesBackup(leader));
 
         static bool TakesBackup(LabHost host) => host.Root($"rm -f {Folder}/*; systemctl start etcdha-backup; ls {Folder}").Length > 0;
     }
