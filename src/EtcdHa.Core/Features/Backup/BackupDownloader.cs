@@ -57,34 +57,11 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
     /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> onDownloaded, CancellationToken cancellationToken)
     {
-        var found = new ConcurrentBag<(EtcdMember Member, BackupTimerState Host)>();
-        await context.ForEachHostAsync(sources, async (member, token) =>
-        {
-            HostSession session = await context.Hosts.OpenUnlessSilentAsync(member, token);
-            found.Add((member, await session.QueryAsync(BackupTimerState.Query(context.Topology, member), token)));
-        }, cancellationToken);
-
-        // The latest backup does not always have the newest data: a clock may have been wrong, the member may have had no leader, or the
-        // cluster may have lost its data. Several hosts may share one backup folder.
-        ClusterIdentity own = ClusterIdentity.Of(context.Topology);
-        string? current = found.Select(f => f.Host.ClusterId).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
-        string ClusterOf(ScheduledBackup backup)
-            => (own.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours ? own : ClusterIdentity.Of(backup)).Name;
+        HostBackups listed = await HostBackups.ReadAsync(context, sources, cancellationToken);
         (EtcdMember Member, ScheduledBackup Backup)[] newest =
-        [
-            .. found.SelectMany(f => f.Host.Backups, (f, backup) => (f.Member, Backup: backup)).DistinctBy(f => f.Backup.Path)
-                .Where(f => Source is null || f.Backup.Path == Source)
-                .GroupBy(f => ClusterOf(f.Backup))
-                .OrderByDescending(g => g.Key == own.Name)
-                .ThenByDescending(g => g.Any(f => f.Backup.ClusterId == current)).ThenByDescending(g => g.Max(f => f.Backup.Time))
-                .SelectMany(g => ClusterHistory.BestFirst(g, f => KnownRevision.Of(f.Backup, f.Member), f => f.Backup.Time)),
-        ];
-        EtcdHostException[] unread =
-        [
-            .. from host in found
-               where host.Host.ReadFailure is not null
-               select new EtcdHostException(EtcdError.HostFileUnreadable, host.Member, host.Host.ReadFailure) { Subject = host.Member },
-        ];
+            [.. listed.Newest.DistinctBy(f => f.Backup.Path).Where(f => Source is null || f.Backup.Path == Source)];
+        EtcdHostException[] unread = listed.Unread;
+        string? current = listed.CurrentClusterId;
         if (newest.Length == 0 && unread.Length > 0)
         {
             throw unread[0];
@@ -108,7 +85,7 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
         // Download the latest backup too. After a break, only that backup has the present data.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup)
-            .TakeWhile(b => ClusterOf(b) == ClusterOf(newest[0].Backup))
+            .TakeWhile(b => listed.ClusterOf(b) == listed.ClusterOf(newest[0].Backup))
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
         List<EtcdBackup> downloaded = Directory.Exists(folder) ? [.. BackupFiles.FindIn(folder)] : [];
         BackupHostFiles? files = null;
