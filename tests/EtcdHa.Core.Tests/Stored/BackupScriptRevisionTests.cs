@@ -8,7 +8,7 @@ public sealed class BackupScriptRevisionTests
 {
     // Between two releases, replace the checksum and keep the revision.
     private const int Revision = 1;
-    private const string Checksum = "a9543c484c0fa7af";
+    private const string Checksum = "fec80ef3501e96df";
 
     [Fact]
     public void A_change_of_the_generated_script_comes_with_a_new_revision()
