@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Causes;
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Status.Views;
 
@@ -50,10 +51,13 @@ public sealed class CauseCaseTests
     public void Without_the_log_the_database_shows_that_etcd_is_older_than_its_data()
     {
         CauseCase one = CaseOf("image-older-than-the-data");
+        RecordedAnswers answers = RecordedAnswers.Load(one.Recording).Replacing("determined cluster version", "expected");
 
-        FoundCauses found = RecordedAnswers.Load(one.Recording).Replacing("cluster cannot be downgraded", "exit").Replay(one.Cluster());
+        FoundCauses found = answers.Replay(one.Cluster());
+        FoundCauses withNeither = answers.Replay(one.Cluster().WithHosts(host => host with { Database = new NotRequested() }));
 
         Assert.Contains(found.Causes, cause => cause.Id == EtcdFindingId.EtcdOlderThanData);
+        Assert.DoesNotContain(withNeither.Causes, cause => cause.Id == EtcdFindingId.EtcdOlderThanData);
     }
 
     [Fact]
