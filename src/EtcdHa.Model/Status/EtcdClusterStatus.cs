@@ -15,10 +15,16 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The overall health of the cluster.</summary>
     public required EtcdClusterState State { get; init; }
 
+    /// <summary>Whether all is well, which means that <see cref="State"/> is Ok.</summary>
+    public bool IsOk => State == EtcdClusterState.Ok;
+
+    /// <summary>The state of each member, as <c>Get-EtcdMember</c> returns it.</summary>
+    public IReadOnlyList<EtcdMemberStatus> Members { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdMemberStatus>();
+
     /// <summary>The cluster's members and quorum status.</summary>
     public required EtcdQuorum Quorum { get; init; }
 
-    /// <summary>The number of healthy voting members.</summary>
+    /// <summary>The number of healthy voting members. For a Boolean, use <see cref="IsOk"/>.</summary>
     public int Healthy => Quorum.Healthy;
 
     /// <summary>The number of voting members.</summary>
@@ -53,6 +59,9 @@ public sealed record EtcdClusterStatus : ICompactJson
 
     /// <summary>Whether every known control plane host was checked. False if neither the topology nor etcd's data names one.</summary>
     public bool IsControlPlaneChecked { get; init; }
+
+    /// <summary>When the newest backup on the hosts or in -BackupPath was taken, in UTC; null if none is known.</summary>
+    public DateTimeOffset? LastBackup { get; init; }
 
     /// <summary>When the newest verified backup was taken, in UTC; null if there is none or no backup folder was specified.</summary>
     public DateTimeOffset? VerifiedBackup { get; init; }

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Status.Facts;
 
@@ -95,6 +96,7 @@ internal static class MemberStatuses
         return status with
         {
             StagingPath = facts.Staged.Path,
+            HostName = host?.HostName ?? status.Member?.SshTargetOrDefault().ToString(),
             Comparison = comparison,
             Reason = string.Join("; ", reasons.Where(reason => reason.Length > 0)),
         };

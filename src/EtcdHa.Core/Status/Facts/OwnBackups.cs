@@ -3,9 +3,27 @@ using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Status.Facts;
 
-/// <summary>Selects the backups on the workstation that protect the cluster as it runs now.</summary>
+/// <summary>Selects the backups that protect the cluster as it runs now.</summary>
 internal static class OwnBackups
 {
+    /// <summary>Returns the scheduled backups with their hosts, and the newest verified backup on the workstation with no host.</summary>
+    public static IEnumerable<(DateTimeOffset Time, EtcdMember? Host)> Everywhere(StatusFacts facts)
+    {
+        foreach (ScheduledBackupCopy copy in facts.Copies.OfType<ScheduledBackupCopy>())
+        {
+            // A backup dated more than an hour ahead was taken with a wrong clock, so its age is unknown.
+            if (copy is { Relation: Relation.History, Time: { } time } && time <= facts.Now.AddHours(1))
+            {
+                yield return (time, copy.Host);
+            }
+        }
+
+        if (NewestVerified(facts) is { } verified)
+        {
+            yield return (verified.Time, null);
+        }
+    }
+
     /// <summary>Returns the cluster's best verified backup on the workstation since its last restore.</summary>
     public static EtcdBackup? NewestVerified(StatusFacts facts)
     {

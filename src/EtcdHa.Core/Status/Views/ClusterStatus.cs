@@ -23,6 +23,7 @@ internal static class ClusterStatus
         {
             StagingPath = facts.Staged.Path,
             State = ClusterDiagnosis.StateOf(facts, findings),
+            Members = MemberStatuses.ListAll(facts),
             Quorum = facts.Quorum,
             Versions = versions,
             Advisories = [.. versions.Select(EtcdImage.VersionOf).OfType<Version>().SelectMany(EtcdAdvisories.Of)],
@@ -31,6 +32,7 @@ internal static class ClusterStatus
             Lag = DataFindings.LargestLag(facts),
             CertificateNotAfter = CertificateFindings.FirstExpiry(facts),
             IsControlPlaneChecked = facts.ControlPlane.Count > 0 && facts.ControlPlane.All(host => host.Failure is null),
+            LastBackup = OwnBackups.Everywhere(facts).Max(backup => (DateTimeOffset?)backup.Time),
             VerifiedBackup = OwnBackups.NewestVerified(facts)?.Time,
             BackupSchedule = facts.Schedule,
             Alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()],

@@ -25,7 +25,21 @@ internal static class StatusMetrics
         ("control_plane_checked", "1 if the certificates of all API servers were checked, otherwise 0.",
             s => s.IsControlPlaneChecked ? 1 : 0),
         ("verified_backup_timestamp_seconds", "Time of the newest verified backup.", s => s.VerifiedBackup?.ToUnixTimeSeconds()),
+        ("backup_timestamp_seconds", "Time of the newest backup on the hosts or in -BackupPath.", s => s.LastBackup?.ToUnixTimeSeconds()),
+        ("backup_age_seconds", "Age of the newest backup when the status was queried.",
+            s => s.Time.ToUnixTimeSeconds() - s.LastBackup?.ToUnixTimeSeconds()),
         ("checked_timestamp_seconds", "Time at which the cluster's status was queried.", s => s.Time.ToUnixTimeSeconds()),
+    ];
+
+    private static readonly (string Name, string Help, Func<EtcdClusterStatus, EtcdMemberStatus, double?> Value)[] OfMembers =
+    [
+        ("healthy", "1 if the member is known to be healthy, otherwise 0.", (_, m) => m.State == EtcdMemberState.Healthy ? 1 : 0),
+        ("leader", "1 if the member is known to be the leader, otherwise 0.", (_, m) => m.Role == EtcdMemberRole.Leader ? 1 : 0),
+        ("lag_entries", "Number of Raft log entries by which the member lags behind the leader.", (_, m) => m.Lag),
+        ("db_size_bytes", "Size of the member's database.",
+            (s, m) => s.Quorum.Members.FirstOrDefault(entry => entry.Name == m.Name)?.Health?.DbSize),
+        ("backup_timestamp_seconds", "Time of the newest scheduled backup on the member's host.",
+            (s, m) => s.BackupSchedule?.Hosts.FirstOrDefault(host => host.Member.Name == m.Name)?.LastBackup?.ToUnixTimeSeconds()),
     ];
 
     /// <summary>
@@ -39,11 +53,20 @@ internal static class StatusMetrics
             .. clusters.GroupBy(s => $"cluster=\"{Escaped(s.Cluster)}\",endpoint=\"{StatusReport.Endpoint(s)}\"")
                 .Select(same => (same.Key, same.MaxBy(s => (s.State, s.Time))!)),
         ];
+        (string Labels, EtcdClusterStatus Cluster, EtcdMemberStatus Member)[] members =
+        [
+            .. from s in worst
+               from member in s.Cluster.Members.DistinctBy(member => member.Name)
+               select ($"{s.Labels},member=\"{Escaped(member.Name)}\"", s.Cluster, member),
+        ];
         return
         [
-            .. All.SelectMany(metric => Metric(metric.Name, metric.Help, worst.Select(s => (s.Labels, metric.Value(s.Cluster))))),
+            .. All.SelectMany(metric => Metric(
+                $"cluster_{metric.Name}", metric.Help, worst.Select(s => (s.Labels, metric.Value(s.Cluster))))),
+            .. OfMembers.SelectMany(metric => Metric(
+                $"member_{metric.Name}", metric.Help, members.Select(m => (m.Labels, metric.Value(m.Cluster, m.Member))))),
             .. Metric(
-                "findings", "Number of findings of the diagnosis, by ID and severity.",
+                "cluster_findings", "Number of findings of the diagnosis, by ID and severity.",
                 worst.SelectMany(s => s.Cluster.Findings.GroupBy(f => $"{s.Labels},id=\"{f.Id}\",severity=\"{f.Severity}\""))
                     .Select(same => (same.Key, (double?)same.Sum(finding => Math.Max(1, finding.Members.Count))))),
         ];
@@ -51,10 +74,10 @@ internal static class StatusMetrics
 
     private static string[] Metric(string name, string help, IEnumerable<(string Labels, double? Value)> samples) =>
     [
-        $"# HELP etcdha_cluster_{name} {help}",
-        $"# TYPE etcdha_cluster_{name} gauge",
+        $"# HELP etcdha_{name} {help}",
+        $"# TYPE etcdha_{name} gauge",
         .. samples.Where(s => s.Value is not null)
-            .Select(s => string.Create(CultureInfo.InvariantCulture, $"etcdha_cluster_{name}{{{s.Labels}}} {s.Value}")),
+            .Select(s => string.Create(CultureInfo.InvariantCulture, $"etcdha_{name}{{{s.Labels}}} {s.Value}")),
     ];
 
     private static string Escaped(string label) => label.Replace("\\", "\\\\", StringComparison.Ordinal)

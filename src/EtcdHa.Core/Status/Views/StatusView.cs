@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Status.Advice;
 using EtcdHa.Core.Status.Facts;
@@ -27,6 +28,8 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
 
     private EtcdAction[] Later => [.. cluster.NextSteps.Except(Fixes)];
 
+    private bool IsUsedWithoutBackup => cluster.LastBackup is null && _facts?.Kubernetes.OrNull is { HasData: true };
+
     public static Message Of(EtcdClusterStatus cluster)
         => new StatusView(cluster, StatusFacts.Behind(cluster)?.IsDetailed == true).Write();
 
@@ -38,7 +41,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
             [Headline()],
             [.. Members()],
             [.. Problems(), .. Copies(), .. ObjectRisks(), .. Steps()],
-            isUrgent && !isComplete ? [] : [.. Columns([.. Figures(cluster)]).Select(line => "  " + line)],
+            isUrgent && !isComplete ? [] : [.. Columns([.. Figures()]).Select(line => "  " + line), .. FirstBackupCommand()],
             [.. Notes()],
         ];
         string how = _facts is { AreHostsSkipped: true, Failure: null } ? "Pipe the status to Format-List" : "Add -Detailed";
@@ -105,8 +108,13 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
             && _facts?.Copies.Any(copy => copy is { Kind: EtcdDataCopyKind.File, Relation: Relation.Unknown }) == true;
         if (!isComplete && !isChoice && !hasStrangers)
         {
-            Optional(
-                [.. _facts?.Copies.Where(copy => _facts.IsDataInQuestion || copy.Kind != EtcdDataCopyKind.Member) ?? []], "copy", "copies");
+            // The line about the last backup stands for the copies of a healthy cluster.
+            if (_facts is not null && !cluster.IsOk)
+            {
+                bool countsMembers = _facts.IsDataInQuestion;
+                Optional([.. _facts.Copies.Where(copy => countsMembers || copy.Kind != EtcdDataCopyKind.Member)], "copy", "copies");
+            }
+
             return [];
         }
 
@@ -199,12 +207,26 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
     {
         ILookup<bool, EtcdFinding> isSkipped = cluster.Findings.Where(finding => !finding.IsProblem)
             .ToLookup(finding => finding.Severity == EtcdFindingSeverity.NotChecked || finding.Id == EtcdFindingId.CheckSkipped);
+
+        // Nearly every healthy cluster has a check that does not apply. Counting it would teach the operator to ignore the last line.
+        bool isRoutine = cluster.IsOk && !isComplete && _facts?.AreHostsSkipped != true;
+        EtcdFinding[] skipped = [.. isSkipped[true].Where(finding => !isRoutine || finding.Id != EtcdFindingId.CheckSkipped)];
         return
         [
-            .. Section("Note", [.. StatusSummary.Describe(isSkipped[false])]),
+            .. Section("Note", [.. StatusSummary.Describe(isSkipped[false].Select(WithoutBorrowedStep))]),
             .. Section("Release", [.. Optional(cluster.Advisories, "advisory", "advisories")]),
-            .. Section("Skipped", [.. StatusSummary.Describe(Optional([.. isSkipped[true]], "skipped check"))]),
+            .. Section("Skipped", [.. StatusSummary.Describe(Optional(skipped, "skipped check"))]),
         ];
+    }
+
+    // A step that only removes the blocker of a note's own step is no cure for that note, and its own finding shows it.
+    private EtcdFinding WithoutBorrowedStep(EtcdFinding note)
+    {
+        bool isBorrowed = note.Actions is [{ Command.Length: > 0 } first, ..] && IsBlocked(note)
+            && cluster.Findings.Any(other => !IsBlocked(other) && other.Actions.Any(step => step.Command == first.Command));
+        return isBorrowed ? note with { Actions = [] } : note;
+
+        static bool IsBlocked(EtcdFinding finding) => finding.Actions.Any(step => step.Timing == EtcdActionTiming.Blocked);
     }
 
     // Returns the items for the complete view, and otherwise counts them.
@@ -239,7 +261,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
         return matchesTopology ? AddressOf(member) : string.Join(", ", entry.PeerUrls);
     }
 
-    private static IEnumerable<string[]> Figures(EtcdClusterStatus cluster)
+    private IEnumerable<string[]> Figures()
     {
         if (cluster is { DbSize: { } size, DbSizeQuota: { } quota })
         {
@@ -256,14 +278,35 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
             yield return ["First certificate expiry:", ReportText.Day(expiry)];
         }
 
-        if (cluster.BackupSchedule?.LastBackup is { } scheduled)
+        if (_facts is not null && DescribeLastBackup(_facts) is { } backup)
         {
-            yield return ["Last scheduled backup:", $"{ReportText.Moment(scheduled)} UTC"];
+            yield return ["Last backup:", backup];
+        }
+    }
+
+    // Returns null if no place was searched.
+    private string? DescribeLastBackup(StatusFacts facts)
+    {
+        if (cluster.LastBackup is { } time)
+        {
+            EtcdMember? host = OwnBackups.Everywhere(facts).First(backup => backup.Time == time).Host;
+            return $"{ReportText.Moment(time)} UTC, on {host?.Name ?? "this computer"}";
         }
 
-        if (cluster.VerifiedBackup is { } verified)
+        if (facts.Hosts.Count == 0 && facts.Backups is null)
         {
-            yield return ["Last verified backup:", $"{ReportText.Moment(verified)} UTC"];
+            return null;
+        }
+
+        return IsUsedWithoutBackup ? "none known, although Kubernetes uses the cluster" : "none known";
+    }
+
+    // If the cluster has a problem, its steps come first, and may block this command.
+    private IEnumerable<Message> FirstBackupCommand()
+    {
+        if (IsUsedWithoutBackup && cluster is { IsOk: true, StagingPath: { } staging } && _facts!.Hosts.Count > 0)
+        {
+            yield return "  To schedule backups, run:" + CommandText.WithStaging(cluster.Topology, staging, "Register-EtcdBackupSchedule");
         }
     }
 
