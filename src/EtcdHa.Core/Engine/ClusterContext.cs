@@ -136,7 +136,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {
             Events.Progress(member, step == EtcdQuorumAction.Defragment ? "Defragmenting" : "Restarting");
-            await disrupt(member, token);
+            await Events.InTurn(member.Name, () => disrupt(member, token));
             Events.Progress(member, "Done");
         }
     }

@@ -16,10 +16,14 @@ internal sealed record PhaseProgress(EtcdPhase Phase, int? Number, int Count)
     }
 }
 
-/// <summary>Formats the message for a failed procedure. Lines end with LF.</summary>
+/// <summary>Formats the messages of a running or failed procedure. Lines end with LF.</summary>
 internal static class ProcedureText
 {
     public const string NothingChanged = "Nothing was changed.";
+
+    /// <summary>Returns a progress line such as <c>2027-01-09 19:40:12Z infra1: update-members: Completed (11.2 s)</c>.</summary>
+    public static string Turn(DateTimeOffset endedAt, string host, string phase, EtcdPhaseOutcome outcome, TimeSpan took)
+        => string.Create(CultureInfo.InvariantCulture, $"{endedAt:u} {host}: {phase}: {outcome} ({took.TotalSeconds:0.0} s)");
 
     /// <summary>Lists every error, what was changed, the state of the cluster, and how to continue.</summary>
     public static string Failure(EtcdOperation operation)

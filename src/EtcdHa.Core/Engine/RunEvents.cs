@@ -41,6 +41,9 @@ internal record RunEvents
     /// <summary>Does not receive a phase that had nothing to do, unless the preview has listed it.</summary>
     public Action<PhaseProgress> PhaseEnded { get; init; } = _ => { };
 
+    /// <summary>Runs the named host's part of a rolling change. <see cref="Runner"/> journals it, and prints its time.</summary>
+    public Func<string, Func<Task>, Task> InTurn { get; init; } = (_, work) => work();
+
     public void Warn(Message text, FollowUp followUp)
     {
         Warning(text);

@@ -67,6 +67,11 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
         Line("done") with { Number = number, Outcome = $"{(isDone ? EtcdPhaseOutcome.Completed : EtcdPhaseOutcome.Failed)}" },
         wait: false));
 
+    public void TurnStarting(string host, string phase) => Write(() => _journal?.Add(Line("turn") with { Host = host, Action = phase }));
+
+    public void TurnEnded(string host, EtcdPhaseOutcome outcome)
+        => Write(() => _journal?.Add(Line("turn-done") with { Host = host, Outcome = $"{outcome}" }, wait: false));
+
     public void End(EtcdRunOutcome outcome)
     {
         Write(() => _journal?.Add(Line("end") with { Outcome = outcome.ToString() }));

@@ -23,6 +23,7 @@ internal sealed class Runner
 
     private EtcdPhase[] _phases = [];
     private Phase? _current;
+    private RunJournal? _journal;
     private bool _hasChanged;
 
     // The number of failures so far that are severe enough to stop the procedure.
@@ -36,6 +37,7 @@ internal sealed class Runner
             Failed = error => Add(new(error), stops: true),
             Incomplete = error => Add(new(error), stops: false),
             Detail = context.Events.Detail + _details.Enqueue,
+            InTurn = RunTurnAsync,
 
             // Show each warning once, because the inspections before and after the lock can produce the same one. A plan names
             // all hosts in one warning, which each host's step then repeats.
@@ -90,7 +92,7 @@ internal sealed class Runner
 
         if (!shown.HasChanges)
         {
-            await RunPhasesAsync(shown.AlwaysVerified, null, cancellationToken);
+            await RunPhasesAsync(shown.AlwaysVerified, cancellationToken);
             bool hasFailed = !_failures.IsEmpty;
             if (AddLeftOut(shown))
             {
@@ -117,6 +119,7 @@ internal sealed class Runner
         _context.Run.HasFailed = true;
         _context.Run.Stopping = cancellationToken;
         using var journal = new RunJournal(_context.Run, _context.Clock);
+        _journal = journal;
         if (!await TryAsync(token => LockAsync(procedure, shown, journal, token), cancellationToken))
         {
             AddLeftOut(shown);
@@ -126,7 +129,7 @@ internal sealed class Runner
         EtcdRunOutcome outcome = EtcdRunOutcome.Stopped;
         try
         {
-            outcome = await RunLockedAsync(procedure, shown, journal, cancellationToken);
+            outcome = await RunLockedAsync(procedure, shown, cancellationToken);
         }
         finally
         {
@@ -192,8 +195,7 @@ internal sealed class Runner
         }
     }
 
-    private async Task<EtcdRunOutcome> RunLockedAsync(
-        Procedure procedure, ProcedurePlan shown, RunJournal journal, CancellationToken cancellationToken)
+    private async Task<EtcdRunOutcome> RunLockedAsync(Procedure procedure, ProcedurePlan shown, CancellationToken cancellationToken)
     {
         // Plan again, because another command may have changed the cluster before the locks were taken.
         ProcedurePlan? plan = shown.LocksOnDemand ? shown : await PlanAsync(procedure, cancellationToken);
@@ -219,7 +221,7 @@ internal sealed class Runner
         bool isFinished = false;
         try
         {
-            await RunPhasesAsync(plan.Phases, journal, cancellationToken);
+            await RunPhasesAsync(plan.Phases, cancellationToken);
             isFinished = _stopping == 0;
         }
         finally
@@ -254,7 +256,7 @@ internal sealed class Runner
         return _stopping > 0 ? EtcdRunOutcome.Failed : EtcdRunOutcome.Partial;
     }
 
-    private async Task RunPhasesAsync(IReadOnlyList<Phase> phases, RunJournal? journal, CancellationToken cancellationToken)
+    private async Task RunPhasesAsync(IReadOnlyList<Phase> phases, CancellationToken cancellationToken)
     {
         _phases = Describe(phases);
         int count = phases.Count(phase => phase.IsShown);
@@ -262,7 +264,7 @@ internal sealed class Runner
         for (int i = 0; i < phases.Count && _stopping == 0; i++)
         {
             _current = phases[i];
-            await RunPhaseAsync(phases[i], i, journal, cancellationToken);
+            await RunPhaseAsync(phases[i], i, cancellationToken);
             if (phases[i].IsShown)
             {
                 number++;
@@ -275,7 +277,7 @@ internal sealed class Runner
         }
     }
 
-    private async Task RunPhaseAsync(Phase phase, int index, RunJournal? journal, CancellationToken cancellationToken)
+    private async Task RunPhaseAsync(Phase phase, int index, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         long start = _context.Clock.GetTimestamp();
@@ -294,17 +296,43 @@ internal sealed class Runner
             WasIdle = isDone && phase.WasIdle(),
             IsPointOfNoReturn = phase.IsPointOfNoReturn && !phase.IsStillReversible(),
         };
-        await TryAsync(_ => Task.Run(() => journal?.PhaseEnded(index + 1, isDone), CancellationToken.None), CancellationToken.None);
+        await TryAsync(_ => Task.Run(() => _journal?.PhaseEnded(index + 1, isDone), CancellationToken.None), CancellationToken.None);
 
         async Task ApplyAsync(CancellationToken token)
         {
-            journal?.PhaseStarting(index + 1, phase);
+            _journal?.PhaseStarting(index + 1, phase);
             if (phase.Pending.Count > 0)
             {
                 _hasChanged = true;
                 _context.Events.Changing(phase.Description);
                 await phase.Apply!(token);
             }
+        }
+    }
+
+    // After Ctrl+C, the turn stays unfinished in the journal, like its phase.
+    private async Task RunTurnAsync(string host, Func<Task> work)
+    {
+        string phase = _current!.Id;
+        long start = _context.Clock.GetTimestamp();
+        _journal?.TurnStarting(host, phase);
+        try
+        {
+            await work();
+        }
+        catch when (!_context.Run.Stopping.IsCancellationRequested)
+        {
+            End(EtcdPhaseOutcome.Failed);
+            throw;
+        }
+
+        End(EtcdPhaseOutcome.Completed);
+
+        void End(EtcdPhaseOutcome outcome)
+        {
+            _journal?.TurnEnded(host, outcome);
+            TimeSpan took = _context.Clock.GetElapsedTime(start);
+            _context.Events.Notice(ProcedureText.Turn(_context.Clock.GetUtcNow(), host, phase, outcome, took));
         }
     }
 

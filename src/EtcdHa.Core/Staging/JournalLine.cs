@@ -9,8 +9,9 @@ internal sealed record JournalLine
     private static readonly JsonSerializerOptions Options =
         new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
-    /// <c>run</c> (a cmdlet started), <c>step</c> (a phase started), <c>done</c> (a phase finished), <c>end</c> (a cmdlet finished) or
-    /// <c>noted</c> (the operator was warned about an interrupted cmdlet).
+    /// <c>run</c> (a cmdlet started), <c>step</c> (a phase started), <c>done</c> (a phase finished), <c>end</c> (a cmdlet finished),
+    /// <c>turn</c> and <c>turn-done</c> (one host's part of a rolling change started and finished) or <c>noted</c> (the operator was
+    /// warned about an interrupted cmdlet). A reader skips the kinds that it does not know.
     public required string Kind { get; init; }
 
     public required string RunId { get; init; }
@@ -31,7 +32,7 @@ internal sealed record JournalLine
 
     public string? Action { get; init; }
 
-    /// <summary>Set only at the end of a phase or a cmdlet.</summary>
+    /// <summary>Set only at the end of a turn, a phase or a cmdlet.</summary>
     public string? Outcome { get; init; }
 
     public string Write() => JsonSerializer.Serialize(this, Options);

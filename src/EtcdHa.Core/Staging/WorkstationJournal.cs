@@ -83,9 +83,12 @@ internal sealed class WorkstationJournal : IDisposable
         }
 
         JournalLine? end = Array.FindLast(lines, l => l.Kind == "end");
-        EtcdRunJournalStep[] steps = [.. lines.Where(l => l.Kind == "step").Select(step =>
+        EtcdRunJournalStep[] steps = [.. lines.Index().Where(l => l.Item.Kind is "step" or "turn").Select(start =>
         {
-            JournalLine? done = Array.Find(lines, l => l.Kind == "done" && l.Number == step.Number);
+            JournalLine step = start.Item;
+            JournalLine? done = lines.Skip(start.Index).FirstOrDefault(l => step.Kind == "step"
+                ? l.Kind == "done" && l.Number == step.Number
+                : l.Kind == "turn-done" && l.Host == step.Host);
             return new EtcdRunJournalStep
             {
                 Action = step.Action ?? "",

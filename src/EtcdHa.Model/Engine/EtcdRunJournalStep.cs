@@ -6,7 +6,10 @@ public sealed record EtcdRunJournalStep : ICompactJson
     /// <summary>A description of what the cmdlet did on the host, such as <c>place files</c>.</summary>
     public required string Action { get; init; }
 
-    /// <summary>The name that the cmdlet used to connect to the host over SSH.</summary>
+    /// <summary>
+    /// Where the action ran. A host's journal has the name that the cmdlet used for SSH. The workstation's journal has <c>cluster</c> for a
+    /// phase, and the name of the member or the control plane host for one part of a rolling change.
+    /// </summary>
     public required string HostName { get; init; }
 
     /// <summary>When the action started, according to the clock of the machine that has the journal.</summary>

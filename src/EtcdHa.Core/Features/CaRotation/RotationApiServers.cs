@@ -64,7 +64,9 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
         bool IsDue(ApiServerHost host) => due.Contains(host) || host.Found.Processes.Count == 0;
 
         Task ApplyAsync(ApiServerHost host)
-            => IsDue(host) ? RestartAsync(host, cancellationToken) : host.RequireReadyAsync([], cancellationToken);
+            => IsDue(host)
+                ? context.Events.InTurn(host.HostName, () => RestartAsync(host, cancellationToken))
+                : host.RequireReadyAsync([], cancellationToken);
     }
 
     private static Task<bool> IsStaleAsync(ApiServerHost host, string caFile, CancellationToken cancellationToken)

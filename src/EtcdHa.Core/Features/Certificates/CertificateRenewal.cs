@@ -57,7 +57,10 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         for (int i = 0; i < renewals.Count; i++)
         {
             EtcdMember member = renewals[i].Member;
-            if (!await HostWork.TryAsync(member, events.HostFailed, (_, token) => RenewOneAsync(renewals[i], token), cancellationToken))
+            bool isRenewed = await HostWork.TryAsync(
+                member, events.HostFailed, (_, token) => events.InTurn(member.Name, () => RenewOneAsync(renewals[i], token)),
+                cancellationToken);
+            if (!isRenewed)
             {
                 foreach (EtcdMember other in renewals.Skip(i + 1).Select(r => r.Member))
                 {

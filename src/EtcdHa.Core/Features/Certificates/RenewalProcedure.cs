@@ -214,7 +214,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         Context.Etcd.ReloadCredentials();
         foreach (ControlPlaneHost host in hosts)
         {
-            await HostWork.TryAsync(host.Member, Context.Events.HostFailed, async (member, token) =>
+            await HostWork.TryAsync(host.Member, Context.Events.HostFailed, (member, token) => Context.Events.InTurn(host.Name, async () =>
             {
                 await host.RequireOwnAsync(_desired, token);
                 (EtcdCertificateRenewal renewed, IReadOnlyList<EtcdEndpointHealth> answers) = await host.Client.RenewAsync(member, token);
@@ -225,7 +225,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
                 }
 
                 host.Client.RequireServed(answers);
-            }, cancellationToken);
+            }), cancellationToken);
         }
     }
 }

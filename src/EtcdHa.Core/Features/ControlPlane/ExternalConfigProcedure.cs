@@ -48,7 +48,8 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
                     .. On(server => server.IsDue, $"set --etcd-servers in {ApiServerFacts.Path}"),
                     .. On(server => server.Restarts, "restart the API server"),
                 ],
-                Apply = token => rollout.RunAsync(servers, s => s.Restarts, s => UpdateAsync(s, token), token),
+                Apply = token => rollout.RunAsync(
+                    servers, s => s.Restarts, s => Context.Events.InTurn(s.HostName, () => UpdateAsync(s, token)), token),
             },
             new("update-kubeadm-config", "Check the endpoints in kubeadm's ClusterConfiguration")
             {

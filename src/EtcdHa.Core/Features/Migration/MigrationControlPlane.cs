@@ -194,7 +194,7 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
     private Task UpdateServersAsync(CancellationToken cancellationToken) => Rollout.RunAsync(
         [.. _servers.Select(s => s.Update).OrderBy(update => update.IsDue)],
         update => update.IsDue,
-        async update =>
+        update => _context.Events.InTurn(update.HostName, async () =>
         {
             _context.Events.Progress(null, $"Updating the API server on {update.HostName}");
             if (_servers.First(s => s.Update == update) is { IsSwitched: false } server && !_isUndo)
@@ -204,7 +204,7 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
 
             await update.ObserveAsync(mayBeOthers: true, cancellationToken);
             _context.Events.Detail(await update.RunAsync(_topologies.New[0], cancellationToken));
-        },
+        }),
         cancellationToken);
 
     // kubectl connects through the load balancer, which may still send requests to an API server that has just restarted.

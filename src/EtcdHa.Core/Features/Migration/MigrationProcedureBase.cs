@@ -78,7 +78,8 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
             string id = state.EntryOf(member)!.Id!;
             Context.Events.Progress(null, $"Removing {member}");
             OldMember? service = state.OldMembers.FirstOrDefault(host => host.Member == member);
-            Report(member, id, EtcdMembershipStatus.Removed, await guard.Removal.RemoveAsync(member, id, cancellationToken, service));
+            await Context.Events.InTurn(member.Name, async () =>
+                Report(member, id, EtcdMembershipStatus.Removed, await guard.Removal.RemoveAsync(member, id, cancellationToken, service)));
         }
     }
 

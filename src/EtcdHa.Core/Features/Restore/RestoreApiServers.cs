@@ -240,7 +240,8 @@ internal sealed class RestoreApiServers(ClusterContext context, RestoreScope sco
         _servers.RemoveAll(server => !server.IsIdentified);
 
         // Restart even if no other API server is ready. A cache with data from before the restore is worse than a short outage.
-        _failures.AddRange(await ApiServerRollout.RestartAllAsync(Restartable, ApplyAsync, cancellationToken));
+        _failures.AddRange(await ApiServerRollout.RestartAllAsync(
+            Restartable, server => context.Events.InTurn(server.HostName, () => ApplyAsync(server)), cancellationToken));
 
         Server[] restarted = [.. _servers.Where(s => _restarted.Contains(s.HostName))];
         if ((Array.Find(restarted, s => s.HasAdminConfig) ?? Array.Find(restarted, s => s.NeedsEndpoints)) is { } server)

@@ -10,7 +10,7 @@ namespace EtcdHa.Commands;
 /// journal. The journal is in /var/lib/etcdha, and only root can read it. The journal keeps the newest 20 runs. From any workstation, you
 /// can see who started each run and when. You can also see each run's current step and outcome. This cmdlet changes nothing.</para>
 /// <para>Commands that return an EtcdOperation object also record their progress in a second journal: the file journal.jsonl in the staging
-/// folder.</para>
+/// folder. It has a step for each phase, and for each member in a rolling change.</para>
 /// <para>The cmdlet returns one object for each run, newest first. Its Journals property has the run's entry in each journal.</para>
 /// <para>If a run's State is Running, the run holds the host's lock. The ExpiresAt property is the time when the lock expires unless the
 /// run renews the lock.</para>
@@ -27,6 +27,11 @@ namespace EtcdHa.Commands;
 /// <summary>Find out where the last run stopped</summary>
 /// <code>Get-EtcdRunJournal ./etcd.yaml -Newest 1 | Format-List State, Owner, StepInFlight, Steps</code>
 /// <para>Shows the newest run, with its steps and the step that was in progress.</para>
+/// </example>
+/// <example>
+/// <summary>Find out which member was restarted when</summary>
+/// <code>(Get-EtcdRunJournal ./etcd.yaml -Newest 1).Steps</code>
+/// <para>Lists the phases of the newest run. A rolling phase is followed by a step for each member.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdRunJournal")]
 [OutputType(typeof(EtcdRunJournal))]
