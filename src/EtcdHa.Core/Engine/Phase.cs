@@ -54,6 +54,9 @@ internal sealed record Phase(string Id, string Description)
     /// <summary>Whether the observed state leaves the phase nothing to do. It still runs, in case that state changes.</summary>
     public bool IsExpectedIdle { get; init; }
 
+    /// <summary>Whether <see cref="ProcedurePlan.Details"/> has the phase's changes, so that the preview does not repeat them.</summary>
+    public bool IsInDetails { get; init; }
+
     /// <summary>Whether the preview and the prompt list the phase, and the console numbers it.</summary>
     public bool IsShown => !IsExpectedIdle || Verify is not null || IsPointOfNoReturn;
 

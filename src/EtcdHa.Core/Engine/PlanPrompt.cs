@@ -26,7 +26,9 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
         string[] notes = [.. plan.LeftOut.Select(failure => $"Left out: {failure.Message}"), .. plan.Notes, .. Quorum(context)];
         string[] risks = [.. Risks(plan, context)];
         string[] details = plan.Details is null ? [] : [plan.Details, ""];
-        string[] full = [.. header, "", .. details, .. plan.Shown.SelectMany(PhaseWithChanges), "", .. notes, .. risks];
+        IEnumerable<string> phases =
+            plan.Shown.SelectMany((phase, index) => PhaseWithChanges(phase.IsInDetails ? phase with { Pending = [] } : phase, index));
+        string[] full = [.. header, "", .. details, .. phases, "", .. notes, .. risks];
 
         string[] abovePhases = [.. Wrap(header), ""];
         string[] belowPhases = ["", .. Wrap([.. notes, .. plan.Warnings.Select(warning => $"Warning: {warning}")])];
@@ -110,7 +112,7 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
         return [.. shown, .. Wrap([$"Not shown: {Plural.Of(hidden.Count, "changed line")}{names}."])];
     }
 
-    // Returns "--flag" for "  + - --flag=value", "key" for "  - key: value", and "GOGC" for "  + - name: GOGC".
+    // Returns "--flag" for "  added: --flag=value", "key" for "  removed: key: value", and "GOGC" for "  added: name: GOGC".
     private static string SettingIn(string changedLine) => Setting().Match(changedLine).Groups["name"].Value;
 
     private static string[] Wrap(IEnumerable<string> texts)
@@ -152,7 +154,7 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
         }
     }
 
-    [GeneratedRegex(@"^ *([-+] +)*(name: )?(?<name>.*?)(=|: |:?$)")]
+    [GeneratedRegex(@"^ *((added|removed): +)?(name: )?(?<name>.*?)(=|: |:?$)")]
     private static partial Regex Setting();
 
     [GeneratedRegex(@"\n(?=\S)")]

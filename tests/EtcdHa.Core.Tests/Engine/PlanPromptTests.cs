@@ -41,7 +41,7 @@ public sealed class PlanPromptTests
     [Fact]
     public void A_diff_is_cut_only_between_files_and_the_hidden_lines_are_counted()
     {
-        string[] files = [.. Enumerable.Range(0, 9).Select(i => $"infra{i}: etcd.yaml\n  - --flag=old\n  + --flag=new{i}")];
+        string[] files = [.. Enumerable.Range(0, 9).Select(i => $"infra{i}: etcd.yaml\n  removed: --flag=old\n  added:   --flag=new{i}")];
 
         string[] lines = Prompt(string.Join('\n', files.Prepend("Plan: 9 to update")), []);
 
@@ -54,7 +54,8 @@ public sealed class PlanPromptTests
     [Fact]
     public void A_prompt_that_has_no_room_for_a_diff_still_names_its_settings()
     {
-        string details = "Plan: 2 to update\ninfra0: etcd.yaml\n  - - --flag=old\n  + - --flag=new\ninfra0: server.crt\n  + SAN IP fd00::1";
+        string details = "Plan: 2 to update\ninfra0: etcd.yaml\n  removed: --flag=old\n  added:   --flag=new\n"
+            + "infra0: server.crt\n  added:   SAN IP fd00::1";
 
         string[] lines = Prompt(details, [.. Enumerable.Range(1, 14).Select(number => $"Problem {number}.")]);
 

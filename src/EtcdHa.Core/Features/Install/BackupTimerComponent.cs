@@ -17,7 +17,7 @@ internal sealed class BackupTimerComponent : HostComponent
     public override string Summary => "Install the backup timer";
     public override bool MayDisrupt => false;
 
-    public override IEnumerable<string> Describe(MemberTarget target)
+    public override IEnumerable<string> Describe(MemberTarget target, IEnumerable<EtcdPlanStep>? steps)
         => target.Topology.BackupSchedule is { } schedule ? [$"install {BackupUnits.TimerPath}{BackupCopy.Describe(schedule.Copy)}"] : [];
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target)

@@ -27,7 +27,7 @@ internal sealed class FilesComponent : HostComponent
         new StagingFolder(stagingPath).Certificates(topology, member, now).Find([]);
     }
 
-    public override IEnumerable<string> Describe(MemberTarget target)
+    public override IEnumerable<string> Describe(MemberTarget target, IEnumerable<EtcdPlanStep>? steps)
     {
         if (target.IsUpgrade)
         {
@@ -41,9 +41,15 @@ internal sealed class FilesComponent : HostComponent
             yield return "replace the host's CA certificate, unless a running etcd member uses that CA";
         }
 
-        if (target.Topology.HasCaKey(target.Member))
+        const string CopyKey = "copy the CA's private key to this host, the topology's caKeyHost";
+        string keyPath = target.Member.PathOf(target.Topology, KubeadmCertificates.CaKeyFile);
+        if (steps is null && target.Topology.HasCaKey(target.Member))
         {
-            yield return "copy the CA's private key to this host, the topology's caKeyHost, if necessary";
+            yield return $"{CopyKey}, if the staging folder has the key and the host does not";
+        }
+        else if (steps?.Any(step => step.Target == keyPath) == true)
+        {
+            yield return CopyKey;
         }
     }
 

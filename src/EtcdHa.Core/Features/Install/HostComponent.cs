@@ -33,7 +33,8 @@ internal abstract class HostComponent
     }
 
     /// <summary>Describes the changes that a host may need, for a plan.</summary>
-    public abstract IEnumerable<string> Describe(MemberTarget target);
+    /// <param name="steps">The host's planned steps; null if the host has not been inspected.</param>
+    public abstract IEnumerable<string> Describe(MemberTarget target, IEnumerable<EtcdPlanStep>? steps);
 
     /// <summary>Inspects a host for the given components, in one SSH round trip.</summary>
     /// <param name="known">An earlier response of the host. What it contains is not read again.</param>

@@ -33,7 +33,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         };
         return new(PlanText.IsFirst(plan) ? $"Install {plan.Topology}" : $"Apply the topology to the existing cluster {plan.Topology}",
         [
-            .. installer.Phases,
+            .. installer.Phases.Select(phase => phase with { IsInDetails = !PlanText.IsFirst(plan) }),
             end.After(installer, isConfirmed: true).When(EndsBootstrap),
             new Phase("first-backup", "Take the first scheduled backup")
             {

@@ -149,7 +149,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
         PlanRequest current = request();
         return from member in _planned is null ? current.Members : NotRolling
                where _planned is null || IsNeeded(component, member)
-               from change in component.Describe(current.Target(member))
+               from change in component.Describe(current.Target(member), _planned?.StepsOn(member))
                select new EtcdPhaseChange(member.Name, change);
     }
 
@@ -172,7 +172,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
             .. from member in _planned.Rolling
                from component in Components
                where IsNeeded(component, member)
-               from change in component.Describe(request().Target(member))
+               from change in component.Describe(request().Target(member), _planned.StepsOn(member))
                select new EtcdPhaseChange(member.Name, change),
         ];
     }

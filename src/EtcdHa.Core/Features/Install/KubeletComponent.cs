@@ -16,7 +16,7 @@ internal sealed class KubeletComponent : HostComponent
     public override string ProgressText => "Configuring the kubelet";
     public override string Summary => "Configure the kubelet to be a service manager for etcd";
 
-    public override IEnumerable<string> Describe(MemberTarget target) => target.IsUpgrade
+    public override IEnumerable<string> Describe(MemberTarget target, IEnumerable<EtcdPlanStep>? steps) => target.IsUpgrade
         ? []
         : [$"write {Path.GetFileName(target.Kubelet.DropInPath)} and the kubelet's configuration, and restart the kubelet, if necessary"];
 

@@ -19,19 +19,24 @@ internal static class PlanText
     {
         var text = new StringBuilder();
         Cluster(text, plan);
-        return Changes(text, plan, plan.Warnings);
+        return Changes(text, plan, plan.Steps, plan.Warnings);
     }
 
-    /// <summary>Returns the text for -WhatIf, which has already shown the warnings, and names the hosts itself.</summary>
+    /// <summary>
+    /// Returns the text for -WhatIf, which has already shown the warnings. For a new cluster, the phases say what is created, so only the
+    /// changes to existing files are listed.
+    /// </summary>
     public static string Preview(EtcdPlan plan)
     {
         var text = new StringBuilder();
-        if (IsFirst(plan))
+        if (!IsFirst(plan))
         {
-            Cluster(text, plan);
+            return Changes(text, plan, plan.Steps, warnings: []);
         }
 
-        return Changes(text, plan, warnings: []);
+        Cluster(text, plan);
+        EtcdPlanStep[] replacing = [.. plan.Steps.Where(step => step.Change is EtcdChange.Updated or EtcdChange.MovedAside)];
+        return Changes(text, plan, replacing, warnings: []) + "\nGet-EtcdPlan lists every file.";
     }
 
     /// <summary>Returns the summary, and the lines that change in the files on the hosts. Hosts with the same lines appear once.</summary>
@@ -40,8 +45,7 @@ internal static class PlanText
         var changes =
             from step in plan.Steps
             where step.HostName is not null
-            let lines = TextDiff.ChangedLines(WithVariableNames(ShownDiff(step)))
-                .Select(line => $"  {line[0]} {TerminalText.Cut(line[1..].Trim(), TerminalText.MaxSentence)}")
+            let lines = TextDiff.ChangedLines(WithVariableNames(ShownDiff(step))).Select(InWords)
             where lines.Any()
             group step.Member by (step.Target, Lines: string.Join('\n', lines)) into same
             group same.Key.Target by (Members: string.Join(", ", same), same.Key.Lines);
@@ -90,11 +94,11 @@ internal static class PlanText
         return TerminalText.Line($"{sign} {what}{after}: {step.Reason}", TerminalText.MaxSentence);
     }
 
-    private static string Changes(StringBuilder text, EtcdPlan plan, IEnumerable<string> warnings)
+    private static string Changes(StringBuilder text, EtcdPlan plan, IReadOnlyList<EtcdPlanStep> listed, IEnumerable<string> warnings)
     {
-        Block(text, "workstation", Staged(plan));
+        Block(text, "workstation", Staged(listed));
         IEnumerable<IGrouping<string, EtcdPlanStep>> byHosts =
-            from step in plan.Steps
+            from step in listed
             where step.HostName is not null
             let shown = step with { Diff = ShownDiff(step) }
             group shown by (Line(step), step.QuorumEffect, string.Join('\n', TextDiff.ChangedLines(shown.Diff))) into equal
@@ -118,8 +122,8 @@ internal static class PlanText
     }
 
     // The files in the staging folder only repeat the topology and the changes on the hosts, so all members share one line for each action.
-    private static IEnumerable<EtcdPlanStep> Staged(EtcdPlan plan) =>
-        from step in plan.Steps
+    private static IEnumerable<EtcdPlanStep> Staged(IEnumerable<EtcdPlanStep> steps) =>
+        from step in steps
         where step.HostName is null
         group step by (step.Action, step.Change, step.Reason) into same
         let first = same.First()
@@ -129,6 +133,14 @@ internal static class PlanText
     private static string ShownDiff(EtcdPlanStep step) => step.Target.EndsWith("/kubeadmcfg.yaml", StringComparison.Ordinal)
         ? string.Join('\n', TextDiff.ChangedLines(step.Diff).Where(line => line.Length > 1 && char.IsAsciiLetter(line[1])))
         : step.Diff;
+
+    // The sign of a diff would run into the dashes of a YAML list and of a flag.
+    private static string InWords(string changedLine)
+    {
+        string text = changedLine[1..].Trim();
+        string item = text.StartsWith("- ", StringComparison.Ordinal) ? text[2..] : text;
+        return $"  {(changedLine[0] == '+' ? "added:  " : "removed:")} {TerminalText.Cut(item, TerminalText.MaxSentence)}";
+    }
 
     // A variable has its name and its value on two lines. Without the unchanged name, a new value would say nothing.
     private static string WithVariableNames(string diff)

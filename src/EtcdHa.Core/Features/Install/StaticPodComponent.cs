@@ -24,7 +24,7 @@ internal sealed class StaticPodComponent : HostComponent
     public override string ProgressText => "Writing the manifest";
     public override string Summary => "Create the static pod manifests";
 
-    public override IEnumerable<string> Describe(MemberTarget target)
+    public override IEnumerable<string> Describe(MemberTarget target, IEnumerable<EtcdPlanStep>? steps)
     {
         if (target.Settings.StaleData == EtcdStaleData.MoveAside)
         {

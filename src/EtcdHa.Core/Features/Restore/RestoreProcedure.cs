@@ -10,6 +10,7 @@ using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Logs;
 
 namespace EtcdHa.Core.Features.Restore;
 
@@ -278,7 +279,14 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         string newest = state.NewestKnownRevision > revision ? $", up to at least revision {state.NewestKnownRevision}" : "";
         if (state.Source.Survivor is not { } survivor || !state.Hosts.TryGetValue(survivor.Name, out HostFacts? host))
         {
-            return $"{(state.Source.IsSalvaged ? "what could not be salvaged, and " : "")}all writes after revision {revision}{newest}.";
+            // The time of a salvage is not the age of its data, and a snapshot without its backup's description has no time.
+            string revisions = $"after revision {revision}{newest}";
+            return state.Source switch
+            {
+                { IsSalvaged: true } => $"what could not be salvaged, and all writes {revisions}.",
+                { Backup.Time: var time } => $"all writes since {time:u} ({LogQuote.Ago(Context.Clock.GetUtcNow() - time)}): {revisions}.",
+                _ => $"all writes {revisions}.",
+            };
         }
 
         // A cluster that is rolled back to a member may have another history, so its revisions do not show what is lost.

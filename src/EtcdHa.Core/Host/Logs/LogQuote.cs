@@ -19,7 +19,7 @@ internal static class LogQuote
     public static string Of(string text, TimeSpan age) => $"{text.TrimEnd('.')}, logged {Ago(age)}";
 
     // Seconds would keep the same finding of several hosts from being merged.
-    private static string Ago(TimeSpan age) => age switch
+    public static string Ago(TimeSpan age) => age switch
     {
         { TotalMinutes: < 1 } => "less than a minute ago",
         { TotalHours: < 2 } => $"{Plural.Of((long)age.TotalMinutes, "minute")} ago",

@@ -1,6 +1,7 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
 
@@ -238,6 +239,74 @@ public sealed class InstallProcedureClusterTests
 
         Assert.All(cluster.Prompts, prompt => Assert.InRange(prompt.Brief.Split('\n').Length, 5, 26));
         Wording.Approve(cluster.Prompts.Select(prompt => prompt.Brief));
+    }
+
+    [Fact]
+    public async Task A_rolling_change_logs_and_journals_each_member_with_its_time()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        cluster.Notices.Clear();
+
+        await cluster.RunAsync(await ChangedAsync(cluster), health: new FakeHealth { Leader = "infra0" });
+
+        string[] order = ["infra1", "infra2", "infra0"];
+        Assert.Equal(3, cluster.Notices.Count);
+        Assert.All(order.Zip(cluster.Notices), pair => Assert.Matches($"^{Wording.Time}Z {pair.First}: update-members: Comp", pair.Second));
+        Assert.Equal(
+            order,
+            WorkstationJournal.Read(cluster.StagingPath)[0].Steps.Where(step => step is { Action: "update-members", Succeeded: true })
+                .Select(step => step.HostName));
+
+        // Version 0.1.0 would take a line of one of its own kinds for a phase.
+        Assert.Equal(
+            ["turn", "turn-done"],
+            File.ReadLines(Path.Combine(cluster.StagingPath, WorkstationJournal.FileName)).Select(JournalLine.Read)
+                .Where(line => line!.Host == "infra1").Select(line => line!.Kind));
+    }
+
+    [Fact]
+    public async Task The_journal_names_the_member_at_which_a_rolling_change_has_failed()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        EtcdPlan plan = await ChangedAsync(cluster);
+
+        await cluster.RunAsync(
+            plan, health: new FakeHealth { Leader = "infra0", IsHealthy = (_, member) => _placed.Count == 0 || member.Name != "infra1" });
+
+        Assert.Matches($"^{Wording.Time}Z infra1: update-members: Failed", cluster.Notices[^1]);
+        Assert.Equal("update-members on infra1", $"{WorkstationJournal.Read(cluster.StagingPath)[0].StepInFlight}");
+    }
+
+    [Fact]
+    public async Task A_preview_describes_the_work_once()
+    {
+        await using TestCluster cluster = await RunningAsync();
+
+        await cluster.RunAsync(await ChangedAsync(cluster));
+
+        Assert.All(cluster.Prompts, prompt => Assert.Equal(1, prompt.Full.Split(MemberItems.ManifestPath).Length - 1));
+        Wording.Approve(cluster.Prompts.Select(prompt => prompt.Full));
+    }
+
+    [Fact]
+    public async Task A_plan_names_the_key_of_the_CA_only_if_it_copies_that_key()
+    {
+        await using TestCluster cluster = await RunningAsync();
+
+        await cluster.RunAsync(await ChangedAsync(cluster));
+
+        Wording.Mentions(cluster.Prompts[0].Full, "infra0: copy the CA's private key");
+        Assert.DoesNotContain("private key", cluster.Prompts[1].Brief, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_prompt_says_in_words_that_a_flag_is_added()
+    {
+        await using TestCluster cluster = await RunningAsync();
+
+        await cluster.RunAsync(await ChangedAsync(cluster));
+
+        Assert.Matches("added: +--quota-backend-bytes=", cluster.Prompts[^1].Brief);
     }
 
     [Fact]

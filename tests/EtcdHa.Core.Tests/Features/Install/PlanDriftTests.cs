@@ -98,7 +98,7 @@ public sealed class PlanDriftTests
     {
         EtcdPlan plan = With(step => step with { Diff = "     - name: GOGC\n-      value: \"100\"\n+      value: \"50\"\n" });
 
-        Wording.Mentions(PlanText.Brief(plan), "- GOGC: \"100\"", "+ GOGC: \"50\"");
+        Wording.Mentions(PlanText.Brief(plan), "removed: GOGC: \"100\"", "added:   GOGC: \"50\"");
     }
 
     [Fact]

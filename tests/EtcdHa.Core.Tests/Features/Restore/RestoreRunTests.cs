@@ -9,6 +9,7 @@ using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Records;
@@ -365,6 +366,27 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
         string note = Assert.Single(plan.Split('\n'), line => line.Contains("will not trust", StringComparison.Ordinal));
         Wording.Mentions(note, CompanyCa.Root.Subject);
+    }
+
+    [Fact]
+    public async Task The_plan_and_the_prompt_give_the_loss_as_the_time_of_the_backup()
+    {
+        await BuildAsync();
+        string path = FromSnapshot.SnapshotPath!;
+        await File.WriteAllBytesAsync(path, Snapshot, Token);
+        EtcdBackup backup = new()
+        {
+            Path = path,
+            Cluster = SnapshotCluster,
+            Time = DateTimeOffset.UtcNow.AddHours(-5.5),
+            Source = "infra0",
+            Snapshot = SnapshotReader.Read(new MemoryStream(Snapshot), path, Token),
+        };
+        BackupFiles.WriteMetadata(new BackupFiles(path).Folder, backup, topology: null, ca: null, new Dictionary<string, string>());
+
+        string[] texts = [await PlanAsync(FromSnapshot), await PromptAsync(FromSnapshot)];
+
+        Assert.All(texts, text => Assert.Matches($@"Data loss: all writes since {backup.Time:u} \(5 hours ago\).* revision", text));
     }
 
     [Fact]

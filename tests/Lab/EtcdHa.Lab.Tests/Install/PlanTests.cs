@@ -23,9 +23,8 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         Assert.Empty(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -WhatIf").RequireNoErrors().Output);
 
         string shown = string.Join('\n', _session.HostLines.Skip(said));
-        EtcdPlanStep[] stagedForMembers = [.. plan.Steps.Where(step => step is { HostName: null, Member: not null })];
-        Wording.Mentions(shown, [.. plan.Steps.Except(stagedForMembers).Select(step => step.Target)]);
-        Wording.Mentions(shown, [.. stagedForMembers.Select(step => $"{step.Action}: infra0, infra1, infra2")]);
+        Wording.Mentions(shown, plan.Summary, plan.Topology.CertificatesDir, "/etc/kubernetes/manifests/etcd.yaml", "Get-EtcdPlan");
+        Wording.Mentions(shown, [.. plan.Steps.Where(step => step.Change == EtcdChange.Updated).Select(step => step.Target)]);
         Assert.Equal(before, Fingerprints(hosts));
         Assert.False(Directory.Exists(_session.Get<string>("staging")[0]));
         Assert.All(plan.Hosts, h => Assert.False(h.IsEtcdRunning));
