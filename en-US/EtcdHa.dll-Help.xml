@@ -522,6 +522,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -1135,6 +1146,28 @@
         </dev:type>
         <maml:description>
           <maml:para>A cluster backup on the workstation: a snapshot of the data, and the cluster's configuration files next to it.</maml:para>
+          <maml:para>- BackupPath (String): The same as Path.</maml:para>
+          <maml:para>- Cluster (String): The name of the topology, or the member names if the topology has no name.</maml:para>
+          <maml:para>- ClusterId (String): The cluster ID in lower-case hex; null if no member reported it.</maml:para>
+          <maml:para>- ClusterUid (String): The UID of the cluster, which survives a restore; null if it was unknown when the backup was taken.</maml:para>
+          <maml:para>- CompressedLength (Int64): Size of the compressed snapshot file in bytes; null if the snapshot is not compressed.</maml:para>
+          <maml:para>- EncryptedSha256 (String): SHA-256 of the encrypted file in lower-case hex, recorded by Protect-EtcdSnapshot; null when none was recorded.</maml:para>
+          <maml:para>- HasLeader (Boolean): Whether the member had a leader.</maml:para>
+          <maml:para>- Images (EtcdBackupImage[]): The container images that the members were running when the backup was taken.</maml:para>
+          <maml:para>- IsComplete (Boolean): Whether the backup has every file needed to rebuild the cluster, except private keys.</maml:para>
+          <maml:para>- IsCopied (Boolean): Whether -CopyScript copied the backup to another location; null without that parameter.</maml:para>
+          <maml:para>- IsEncrypted (Boolean): Whether the backup contains its snapshot only in encrypted form.</maml:para>
+          <maml:para>- IsNewestOfSeveralClusters (Boolean): Whether the backup was salvaged from a database with several clusters, and has the one that etcd served last.</maml:para>
+          <maml:para>- IsVerified (Boolean): Whether the snapshot passed the integrity check, no mismatch with the members' data hash was found, and the file's size has not changed since the backup.</maml:para>
+          <maml:para>- Length (Int64): Size of the snapshot file in bytes, after compression and before encryption.</maml:para>
+          <maml:para>- MissingFiles (String[]): The files that are missing or unusable, such as the manifest of a member whose host was down.</maml:para>
+          <maml:para>- Path (String): The absolute path of the snapshot file, or of the encrypted file if the backup has only that one.</maml:para>
+          <maml:para>- Problem (String): Why the backup's description cannot be read; null if it can.</maml:para>
+          <maml:para>- Revision (Int64): The latest revision in the snapshot.</maml:para>
+          <maml:para>- Snapshot (EtcdSnapshot): The result of verifying the snapshot when the backup was taken.</maml:para>
+          <maml:para>- Source (String): The member that the snapshot was taken from, or the database that it was salvaged from.</maml:para>
+          <maml:para>- Time (DateTimeOffset): When the backup was taken, in UTC.</maml:para>
+          <maml:para>- Timeline (String): The timeline of the data, preceded by its ancestors, such as a1,b2:restore:1200.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -1688,6 +1721,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -2088,6 +2132,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -2574,6 +2629,17 @@
         </dev:type>
         <maml:description>
           <maml:para>One difference between a topology and the files or processes on its hosts.</maml:para>
+          <maml:para>- Actual (String): The value or state on the host.</maml:para>
+          <maml:para>- Difference (String): The difference in one line, such as /etc/kubernetes/pki/etcd/peer.key: 0644, expected 0600.</maml:para>
+          <maml:para>- Expected (String): The value or state that the topology requires.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- HostName (String): The SSH target of the host.</maml:para>
+          <maml:para>- Kind (EtcdDifferenceKind): The way in which the host differs from the topology, such as a wrong file mode.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- Severity (EtcdCheckSeverity): Warning if the difference is harmless for now; otherwise an error.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Target (String): The path, systemd unit, etcd flag or member whose actual state differs from the topology.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -2886,6 +2952,17 @@
         </dev:type>
         <maml:description>
           <maml:para>A Kubernetes object that differs between a snapshot and the running cluster. It has none of the object's content.</maml:para>
+          <maml:para>- Change (EtcdObjectChange): What has happened to the object since the snapshot was taken.</maml:para>
+          <maml:para>- ClusterRevision (Int64): The revision of the object's last change in the cluster; null if the object was deleted.</maml:para>
+          <maml:para>- Key (String): The key in etcd, such as /registry/secrets/shop/database.</maml:para>
+          <maml:para>- Name (String): The object's name.</maml:para>
+          <maml:para>- Namespace (String): The object's namespace; empty for a cluster-scoped object.</maml:para>
+          <maml:para>- ResourceType (String): The plural name of the type, such as secrets or certificates.cert-manager.io.</maml:para>
+          <maml:para>- Size (Int64): The size of the value in the snapshot, in bytes; null if the object was created since.</maml:para>
+          <maml:para>- SnapshotPath (String): The absolute path of the snapshot file.</maml:para>
+          <maml:para>- SnapshotRevision (Int64): The revision of the object's last change in the snapshot; null if the object was created since.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the running cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -3258,6 +3335,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -3867,6 +3955,28 @@
         </dev:type>
         <maml:description>
           <maml:para>A cluster backup on the workstation: a snapshot of the data, and the cluster's configuration files next to it.</maml:para>
+          <maml:para>- BackupPath (String): The same as Path.</maml:para>
+          <maml:para>- Cluster (String): The name of the topology, or the member names if the topology has no name.</maml:para>
+          <maml:para>- ClusterId (String): The cluster ID in lower-case hex; null if no member reported it.</maml:para>
+          <maml:para>- ClusterUid (String): The UID of the cluster, which survives a restore; null if it was unknown when the backup was taken.</maml:para>
+          <maml:para>- CompressedLength (Int64): Size of the compressed snapshot file in bytes; null if the snapshot is not compressed.</maml:para>
+          <maml:para>- EncryptedSha256 (String): SHA-256 of the encrypted file in lower-case hex, recorded by Protect-EtcdSnapshot; null when none was recorded.</maml:para>
+          <maml:para>- HasLeader (Boolean): Whether the member had a leader.</maml:para>
+          <maml:para>- Images (EtcdBackupImage[]): The container images that the members were running when the backup was taken.</maml:para>
+          <maml:para>- IsComplete (Boolean): Whether the backup has every file needed to rebuild the cluster, except private keys.</maml:para>
+          <maml:para>- IsCopied (Boolean): Whether -CopyScript copied the backup to another location; null without that parameter.</maml:para>
+          <maml:para>- IsEncrypted (Boolean): Whether the backup contains its snapshot only in encrypted form.</maml:para>
+          <maml:para>- IsNewestOfSeveralClusters (Boolean): Whether the backup was salvaged from a database with several clusters, and has the one that etcd served last.</maml:para>
+          <maml:para>- IsVerified (Boolean): Whether the snapshot passed the integrity check, no mismatch with the members' data hash was found, and the file's size has not changed since the backup.</maml:para>
+          <maml:para>- Length (Int64): Size of the snapshot file in bytes, after compression and before encryption.</maml:para>
+          <maml:para>- MissingFiles (String[]): The files that are missing or unusable, such as the manifest of a member whose host was down.</maml:para>
+          <maml:para>- Path (String): The absolute path of the snapshot file, or of the encrypted file if the backup has only that one.</maml:para>
+          <maml:para>- Problem (String): Why the backup's description cannot be read; null if it can.</maml:para>
+          <maml:para>- Revision (Int64): The latest revision in the snapshot.</maml:para>
+          <maml:para>- Snapshot (EtcdSnapshot): The result of verifying the snapshot when the backup was taken.</maml:para>
+          <maml:para>- Source (String): The member that the snapshot was taken from, or the database that it was salvaged from.</maml:para>
+          <maml:para>- Time (DateTimeOffset): When the backup was taken, in UTC.</maml:para>
+          <maml:para>- Timeline (String): The timeline of the data, preceded by its ancestors, such as a1,b2:restore:1200.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -3876,6 +3986,34 @@
         </dev:type>
         <maml:description>
           <maml:para>A snapshot file and its contents. A value that could not be read because the file is damaged is null.</maml:para>
+          <maml:para>- Alarms (EtcdSnapshotAlarm[]): The alarms that were active when the snapshot was taken.</maml:para>
+          <maml:para>- Boot (EtcdSnapshotBoot): The result of starting a temporary etcd from the snapshot; null if this test was not run.</maml:para>
+          <maml:para>- ClusterUid (String): The cluster UID in the snapshot's key /etcdha/cluster-uid; null if the snapshot lacks that key.</maml:para>
+          <maml:para>- ClusterVersion (String): The cluster version, such as 3.5.0; null if the snapshot does not store it.</maml:para>
+          <maml:para>- CompactRevision (Int64): The revision up to which the history was compacted; null if the history was never compacted.</maml:para>
+          <maml:para>- Compression (EtcdCompression): The compression of the file.</maml:para>
+          <maml:para>- ConsistentIndex (UInt64): The index of the last Raft log entry that the snapshot includes.</maml:para>
+          <maml:para>- DataHash (UInt32): The hash of the snapshot's data.</maml:para>
+          <maml:para>- DatabaseSize (Int64): The size of the database in bytes.</maml:para>
+          <maml:para>- DatabaseSizeInUse (Int64): The number of database bytes in use.</maml:para>
+          <maml:para>- Entries (Int64): The number of database entries, including old revisions and etcd's internal entries.</maml:para>
+          <maml:para>- Findings (EtcdSnapshotFinding[]): The problems found in the snapshot file; empty if the file is exactly as etcd wrote it.</maml:para>
+          <maml:para>- HashCheck (EtcdSnapshotHashCheck): The result of comparing the snapshot's data hash with those of the running members.</maml:para>
+          <maml:para>- Integrity (EtcdSnapshotIntegrity): The result of the integrity check.</maml:para>
+          <maml:para>- IsAuthEnabled (Boolean): Whether etcd authentication was enabled when the snapshot was taken.</maml:para>
+          <maml:para>- IsSalvaged (Boolean): Whether Repair-EtcdDatabase wrote the snapshot.</maml:para>
+          <maml:para>- Keys (Int64): The number of keys.</maml:para>
+          <maml:para>- Leases (Int64): The number of etcd leases in the snapshot.</maml:para>
+          <maml:para>- Length (Int64): Size of the snapshot in bytes.</maml:para>
+          <maml:para>- Members (EtcdSnapshotMember[]): The members of the cluster when the snapshot was taken.</maml:para>
+          <maml:para>- Passed (Boolean): Whether the checksum is verified, and neither a comparison with the cluster nor a boot test has failed.</maml:para>
+          <maml:para>- Path (String): The absolute path of the file.</maml:para>
+          <maml:para>- RemovedMembers (String[]): The IDs of the members that were removed from the cluster before the snapshot was taken, in lower-case hex.</maml:para>
+          <maml:para>- Revision (Int64): The latest etcd revision in the snapshot.</maml:para>
+          <maml:para>- Sha256 (String): SHA-256 of the whole snapshot in lower-case hex, as sha256sum writes it.</maml:para>
+          <maml:para>- StatusHash (UInt32): The hash that etcdutl snapshot status reports for this snapshot.</maml:para>
+          <maml:para>- StorageVersion (String): The etcd storage version of the snapshot's data, such as 3.6.0; null for etcd 3.5 and earlier.</maml:para>
+          <maml:para>- Term (UInt64): The Raft term of the entry at ConsistentIndex; null for etcd 3.4, which does not store it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -4468,6 +4606,18 @@
         </dev:type>
         <maml:description>
           <maml:para>The files on a control plane host that the API server needs to connect to etcd. This type has no Member property, so piping it to another cmdlet selects the whole cluster.</maml:para>
+          <maml:para>- CaFile (String): The path of the CA certificate on the host, for kubeadm's etcd.external.caFile.</maml:para>
+          <maml:para>- CertFile (String): The path of the client certificate on the host, for kubeadm's etcd.external.certFile.</maml:para>
+          <maml:para>- Changed (Int32): How many of the Steps changed something on the host.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the work on the host took, from opening the SSH connection until the host's last response.</maml:para>
+          <maml:para>- HostName (String): The SSH target of the control plane host.</maml:para>
+          <maml:para>- KeyFile (String): The path of the client's private key on the host, for kubeadm's etcd.external.keyFile.</maml:para>
+          <maml:para>- NotAfter (DateTimeOffset): When the client certificate expires.</maml:para>
+          <maml:para>- SourceMember (EtcdMember): The member whose apiserver-etcd-client certificate was copied; null if the host kept its own or got a new one.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Status (EtcdChange): The overall change, combined from the Steps.</maml:para>
+          <maml:para>- Steps (EtcdStepResult[]): The steps on the host, in the order in which they ran.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -4900,6 +5050,16 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of copying a member's certificates, private keys and kubeadm configuration to the member's host.</maml:para>
+          <maml:para>- Changed (Int32): How many of the Steps changed something on the host.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the work on the host took, from opening the SSH connection until the host's last response.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- HostName (String): The SSH target of the member's host.</maml:para>
+          <maml:para>- IncludesCaKey (Boolean): Whether the etcd CA's private key (ca.key) is among the files that were copied to the member's host.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Status (EtcdChange): The overall change, combined from the Steps.</maml:para>
+          <maml:para>- Steps (EtcdStepResult[]): The steps on the host, in the order in which they ran.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -5784,6 +5944,12 @@
         </dev:type>
         <maml:description>
           <maml:para>The output and exit code that etcdctl would produce for the queried endpoints. ToString returns the full text.</maml:para>
+          <maml:para>- ErrorLines (String[]): The lines etcdctl writes to standard error: the unhealthy endpoints and a final error with the v3 API, and none with v2.</maml:para>
+          <maml:para>- ExitCode (Int32): etcdctl's exit code: 0 if the check passed, and otherwise 1 with the v3 API or 5 with v2.</maml:para>
+          <maml:para>- Lines (String[]): All lines that etcdctl would print, to standard output and standard error, in order.</maml:para>
+          <maml:para>- Output (EtcdHealthOutput): The imitated output format; always Simple for the v2 API.</maml:para>
+          <maml:para>- OutputLines (String[]): The lines etcdctl writes to standard output.</maml:para>
+          <maml:para>- Style (EtcdHealthStyle): The etcdctl API version (v2 or v3) whose health check output this report imitates.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -5913,6 +6079,28 @@
         </dev:type>
         <maml:description>
           <maml:para>A cluster backup on the workstation: a snapshot of the data, and the cluster's configuration files next to it.</maml:para>
+          <maml:para>- BackupPath (String): The same as Path.</maml:para>
+          <maml:para>- Cluster (String): The name of the topology, or the member names if the topology has no name.</maml:para>
+          <maml:para>- ClusterId (String): The cluster ID in lower-case hex; null if no member reported it.</maml:para>
+          <maml:para>- ClusterUid (String): The UID of the cluster, which survives a restore; null if it was unknown when the backup was taken.</maml:para>
+          <maml:para>- CompressedLength (Int64): Size of the compressed snapshot file in bytes; null if the snapshot is not compressed.</maml:para>
+          <maml:para>- EncryptedSha256 (String): SHA-256 of the encrypted file in lower-case hex, recorded by Protect-EtcdSnapshot; null when none was recorded.</maml:para>
+          <maml:para>- HasLeader (Boolean): Whether the member had a leader.</maml:para>
+          <maml:para>- Images (EtcdBackupImage[]): The container images that the members were running when the backup was taken.</maml:para>
+          <maml:para>- IsComplete (Boolean): Whether the backup has every file needed to rebuild the cluster, except private keys.</maml:para>
+          <maml:para>- IsCopied (Boolean): Whether -CopyScript copied the backup to another location; null without that parameter.</maml:para>
+          <maml:para>- IsEncrypted (Boolean): Whether the backup contains its snapshot only in encrypted form.</maml:para>
+          <maml:para>- IsNewestOfSeveralClusters (Boolean): Whether the backup was salvaged from a database with several clusters, and has the one that etcd served last.</maml:para>
+          <maml:para>- IsVerified (Boolean): Whether the snapshot passed the integrity check, no mismatch with the members' data hash was found, and the file's size has not changed since the backup.</maml:para>
+          <maml:para>- Length (Int64): Size of the snapshot file in bytes, after compression and before encryption.</maml:para>
+          <maml:para>- MissingFiles (String[]): The files that are missing or unusable, such as the manifest of a member whose host was down.</maml:para>
+          <maml:para>- Path (String): The absolute path of the snapshot file, or of the encrypted file if the backup has only that one.</maml:para>
+          <maml:para>- Problem (String): Why the backup's description cannot be read; null if it can.</maml:para>
+          <maml:para>- Revision (Int64): The latest revision in the snapshot.</maml:para>
+          <maml:para>- Snapshot (EtcdSnapshot): The result of verifying the snapshot when the backup was taken.</maml:para>
+          <maml:para>- Source (String): The member that the snapshot was taken from, or the database that it was salvaged from.</maml:para>
+          <maml:para>- Time (DateTimeOffset): When the backup was taken, in UTC.</maml:para>
+          <maml:para>- Timeline (String): The timeline of the data, preceded by its ancestors, such as a1,b2:restore:1200.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -6170,6 +6358,16 @@
         </dev:type>
         <maml:description>
           <maml:para>The status of the scheduled backups that the hosts of a cluster take.</maml:para>
+          <maml:para>- Hosts (EtcdBackupScheduleHost[]): The status of each host, in topology order.</maml:para>
+          <maml:para>- Interval (TimeSpan): The time between backups; null if unknown.</maml:para>
+          <maml:para>- LastBackup (DateTimeOffset): When the newest backup on any host was taken, in UTC; null if no backup was found.</maml:para>
+          <maml:para>- LastCopy (DateTimeOffset): When any host last copied a backup to other storage, in UTC; null if no backup was copied.</maml:para>
+          <maml:para>- NextRun (DateTimeOffset): The next time that any host runs its backup timer, in UTC; null if unknown.</maml:para>
+          <maml:para>- Reason (String): Describes the backup problem of each affected host; empty if the scheduled backups work on all hosts.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- State (EtcdBackupScheduleState): The state across all hosts; never Ok if a host could not be inspected.</maml:para>
+          <maml:para>- Time (DateTimeOffset): When the hosts were inspected, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -6229,6 +6427,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet returns one row for each copy of each certificate. The rows of a cluster are sorted by expiration date. It checks the certificates in the staging folder and on the etcd hosts, and those that the API servers use to connect to etcd. On an etcd host, the cmdlet reads the certificate paths from etcd's configuration. If etcd is not configured there, the cmdlet uses kubeadm's default paths.</maml:para>
+      <maml:para>Three healthy members have more than 30 copies. To list only those that need attention, add -Within 30d.</maml:para>
       <maml:para>The cmdlet also checks the certificates that each member presents on its client port and peer port. If the workstation cannot reach these ports, the cmdlet connects through SSH.</maml:para>
       <maml:para>The cmdlet looks for API servers on the control plane hosts that the topology lists. If the topology lists no control plane host, the cmdlet warns that the client certificate of the API servers was not checked.</maml:para>
       <maml:para>The cmdlet needs no quorum and no client certificate, so it works even if all certificates have expired. Private keys stay on the hosts; a host reports only whether a key matches its certificate.</maml:para>
@@ -6390,7 +6589,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of the list of certificates. The result is $true if every host was inspected, no certificate has a problem, and no certificate expires within the -Within period (30 days by default).</maml:para>
+            <maml:para>Returns $true if all is well, and $false if a certificate needs attention, instead of the list of certificates. All is well if every host was inspected, no certificate has a problem, and no certificate expires within the -Within period (30 days by default). $true therefore means that the same command with -Within, and without -Quiet, lists nothing.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6536,7 +6735,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of the list of certificates. The result is $true if every host was inspected, no certificate has a problem, and no certificate expires within the -Within period (30 days by default).</maml:para>
+          <maml:para>Returns $true if all is well, and $false if a certificate needs attention, instead of the list of certificates. All is well if every host was inspected, no certificate has a problem, and no certificate expires within the -Within period (30 days by default). $true therefore means that the same command with -Within, and without -Quiet, lists nothing.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -6697,6 +6896,32 @@
         </dev:type>
         <maml:description>
           <maml:para>A certificate of a cluster, read from a file or from a member's TLS handshake. Contains no key material.</maml:para>
+          <maml:para>- CaSha256 (String): The SHA-256 fingerprint of the CA that the certificate chains to, in lower-case hex; null if chain validation failed or no CA was found.</maml:para>
+          <maml:para>- CertificateCount (Int32): The number of certificates in the file.</maml:para>
+          <maml:para>- DaysLeft (Int32): The number of full days until the certificate expires; negative if it has expired.</maml:para>
+          <maml:para>- ExtendedKeyUsage (String[]): Extended key usages: serverAuth, clientAuth, others by their object identifier.</maml:para>
+          <maml:para>- Findings (EtcdCertificateFinding[]): All problems with the certificate; empty if there are none.</maml:para>
+          <maml:para>- HasMatchingKey (Boolean): Whether the private key matches the certificate; null if the key was not checked or the result is unknown.</maml:para>
+          <maml:para>- HostName (String): The SSH host through which the certificate was read; null if the workstation read the certificate without SSH.</maml:para>
+          <maml:para>- Issuer (String): The name of the CA that issued the certificate.</maml:para>
+          <maml:para>- KeyAlgorithm (EtcdKeyAlgorithm): The algorithm of the certificate's key; null if kubeadm does not support that algorithm.</maml:para>
+          <maml:para>- Member (EtcdMember): The member that the certificate belongs to; null for the CA in the staging folder and for files on a control plane host.</maml:para>
+          <maml:para>- Mode (String): The permissions of the certificate file on its host, in octal, such as 0644.</maml:para>
+          <maml:para>- Name (String): The name that kubeadm uses for the certificate: etcd/ca, etcd/server, etcd/peer, etcd/healthcheck-client or apiserver-etcd-client.</maml:para>
+          <maml:para>- NotAfter (DateTimeOffset): The time at which the certificate expires, in UTC.</maml:para>
+          <maml:para>- NotBefore (DateTimeOffset): The time at which the certificate becomes valid, in UTC.</maml:para>
+          <maml:para>- Owner (String): The owner and group of the certificate file on its host, such as root:root.</maml:para>
+          <maml:para>- Path (String): The absolute path of the file, or the URL of the port for a certificate from a TLS handshake.</maml:para>
+          <maml:para>- SerialNumber (String): The certificate's serial number in lower-case hex.</maml:para>
+          <maml:para>- ServedSerialNumber (String): The serial number of the certificate that the running member presents; null if unknown.</maml:para>
+          <maml:para>- Severity (EtcdCheckSeverity): The severity of the certificate's state.</maml:para>
+          <maml:para>- Sha256 (String): The certificate's SHA-256 fingerprint in lower-case hex.</maml:para>
+          <maml:para>- Source (EtcdCertificateSource): Where the certificate was found.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- State (EtcdCertificateState): The state of the certificate: its most severe problem, or Ok if it has no problems.</maml:para>
+          <maml:para>- Subject (String): The certificate's subject, such as CN=infra0.</maml:para>
+          <maml:para>- SubjectAlternativeName (String[]): The subject alternative names (DNS names and IP addresses), in the certificate's order.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -7218,6 +7443,35 @@
         </dev:type>
         <maml:description>
           <maml:para>A summary of the status of one cluster.</maml:para>
+          <maml:para>- Advisories (String[]): The warnings that the etcd maintainers have published about the etcd versions that the members run.</maml:para>
+          <maml:para>- Alarms (String[]): The active alarms, such as NOSPACE.</maml:para>
+          <maml:para>- ApiServers (String[]): The state of each API server that was found, such as infra0: ready.</maml:para>
+          <maml:para>- BackupSchedule (EtcdBackupSchedule): The status of the scheduled backups; null if no host has a schedule or the hosts were not queried.</maml:para>
+          <maml:para>- CertificateNotAfter (DateTimeOffset): The time, in UTC, at which the first of the cluster's certificates expires; null if unknown.</maml:para>
+          <maml:para>- Cluster (String): The name of the topology, or the member names if the topology has no name.</maml:para>
+          <maml:para>- Copies (EtcdDataCopy[]): Every known copy of the data, with the best first.</maml:para>
+          <maml:para>- DbSize (Int64): The size in bytes of the database that is closest to its quota; null if no member reported a size.</maml:para>
+          <maml:para>- DbSizeQuota (Int64): The storage quota, in bytes, of the member whose database size is shown in DbSize.</maml:para>
+          <maml:para>- FaultTolerance (Int32): How many more members can fail before the cluster loses quorum.</maml:para>
+          <maml:para>- Findings (EtcdFinding[]): The result of the diagnosis, including what was not checked.</maml:para>
+          <maml:para>- Healthy (Int32): The number of healthy voting members.</maml:para>
+          <maml:para>- IsControlPlaneChecked (Boolean): Whether every known control plane host was checked.</maml:para>
+          <maml:para>- Lag (UInt64): The number of Raft entries that the slowest member has not applied yet; null if unknown.</maml:para>
+          <maml:para>- Leader (String): The name of the leader; null if there is no leader or no member reported one.</maml:para>
+          <maml:para>- NextSteps (EtcdAction[]): The actions that can run, with those for later last.</maml:para>
+          <maml:para>- Notes (String[]): The evidence of the findings that do not affect State, such as skipped checks.</maml:para>
+          <maml:para>- ObjectRisks (EtcdObjectRisk[]): During the hold after a salvage: the objects that Kubernetes would delete, and those that are missing.</maml:para>
+          <maml:para>- PendingMembers (String[]): The members that have not finished joining the cluster: they do not vote yet, or have never started.</maml:para>
+          <maml:para>- Problems (String[]): The evidence of the findings that are problems.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The cluster's members and quorum status.</maml:para>
+          <maml:para>- Reason (String): The descriptions of the cluster's problems, joined into one line; empty if the cluster has no problems.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- State (EtcdClusterState): The overall health of the cluster.</maml:para>
+          <maml:para>- Time (DateTimeOffset): When the cluster was queried, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
+          <maml:para>- VerifiedBackup (DateTimeOffset): When the newest verified backup was taken, in UTC; null if there is none or no backup folder was specified.</maml:para>
+          <maml:para>- Versions (String[]): The etcd versions that the members run.</maml:para>
+          <maml:para>- Voters (Int32): The number of voting members.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -7546,6 +7800,11 @@
         </dev:type>
         <maml:description>
           <maml:para>A container image that kubeadm uses for a Kubernetes version.</maml:para>
+          <maml:para>- EtcdVersion (String): The etcd version in the image tag, such as 3.6.8.</maml:para>
+          <maml:para>- Image (String): The full image reference, such as registry.k8s.io/etcd:3.6.8-0.</maml:para>
+          <maml:para>- KubernetesVersion (String): The Kubernetes version, vX.Y.Z.</maml:para>
+          <maml:para>- Repository (String): The image name without its tag, such as registry.k8s.io/etcd.</maml:para>
+          <maml:para>- Tag (String): The image tag, such as 3.6.8-0.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -8175,6 +8434,12 @@
         </dev:type>
         <maml:description>
           <maml:para>One line of the log of etcd or the kubelet on a member's host.</maml:para>
+          <maml:para>- Cluster (String): The name of the topology, or the member names if the topology has no name.</maml:para>
+          <maml:para>- Level (EtcdLogLevel): The severity of the line.</maml:para>
+          <maml:para>- Member (String): The name of the member.</maml:para>
+          <maml:para>- Message (String): The message, followed by its fields as name=value.</maml:para>
+          <maml:para>- Source (EtcdLogSource): Whether the line is from the log of etcd or of the kubelet.</maml:para>
+          <maml:para>- Time (DateTimeOffset): When the line was logged, in UTC, according to the host's clock.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -8540,6 +8805,24 @@
         </dev:type>
         <maml:description>
           <maml:para>The status of a member, based on the cluster's member list and the member's host, with the recommended fix.</maml:para>
+          <maml:para>- Alarms (String[]): The member's active alarms, such as NOSPACE; null if unknown.</maml:para>
+          <maml:para>- Comparison (EtcdDataComparison): The hash and the revision that were compared; null if the data was not compared.</maml:para>
+          <maml:para>- Consistency (EtcdDataState): Whether the member has the same data as the majority.</maml:para>
+          <maml:para>- Container (EtcdContainerState): The state of the etcd container on the host.</maml:para>
+          <maml:para>- ContainerId (String): The ID of the etcd container; empty if no container is running or the runtime does not report the ID.</maml:para>
+          <maml:para>- Data (EtcdDataOwner): The owner of the data directory, according to the IDs in the running cluster; null if the host could not be inspected.</maml:para>
+          <maml:para>- HostName (String): The SSH target of the member's host; null if the member is not in the topology.</maml:para>
+          <maml:para>- Lag (UInt64): The number of Raft entries by which the member lags behind the leader; null if the member did not respond.</maml:para>
+          <maml:para>- Member (EtcdMember): The matching member of the topology; null if the member is not in the topology.</maml:para>
+          <maml:para>- MemberId (String): The member ID in lower-case hex; null if the member is not in the cluster or the ID is unknown.</maml:para>
+          <maml:para>- Name (String): The member name, or the member ID if the member is not in the topology and has never started.</maml:para>
+          <maml:para>- PeerUrls (String[]): The peer URLs in the cluster's member list.</maml:para>
+          <maml:para>- Reason (String): The reason for the State; empty if the member is healthy and can restart safely.</maml:para>
+          <maml:para>- Role (EtcdMemberRole): The Raft role; null if the member is not in the cluster or the role is unknown.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- State (EtcdMemberState): The state of the member.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
+          <maml:para>- Version (String): The etcd version; null if the member did not respond.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -8746,6 +9029,16 @@
         </dev:type>
         <maml:description>
           <maml:para>The IDs and URLs that a member will have, computed from the topology before the member exists.</maml:para>
+          <maml:para>- ClientUrl (String): The URL that clients use to reach the member.</maml:para>
+          <maml:para>- ClusterId (String): The ID of the cluster that these members bootstrap, in lower-case hex without padding; null if the initial-cluster-token has not been generated yet.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- Image (String): The image in the member's manifest.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- MemberId (String): The member ID in lower-case hex without padding, as etcdctl prints it; null if the initial-cluster-token has not been generated yet.</maml:para>
+          <maml:para>- MetricsUrl (String): The URL for the kubelet's probes and for monitoring.</maml:para>
+          <maml:para>- PeerUrl (String): The URL that peers use to reach the member.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -9097,6 +9390,18 @@
         </dev:type>
         <maml:description>
           <maml:para>A plan: the list of steps that will change the workstation and the hosts. A plan is immutable and contains no secrets; private keys appear only as hashes. The plan has no step for a file or service that is already in the desired state.</maml:para>
+          <maml:para>- CreatedAt (DateTimeOffset): The time, in UTC, at which the hosts were inspected to create this plan.</maml:para>
+          <maml:para>- Hosts (EtcdPlanHost[]): The inspected hosts, in topology order.</maml:para>
+          <maml:para>- IsEmpty (Boolean): Whether the plan has no steps.</maml:para>
+          <maml:para>- KeepsQuorum (Boolean): Whether the cluster keeps quorum while the plan runs.</maml:para>
+          <maml:para>- Quorum (Int32): The number of healthy voting members that the cluster needs: a majority.</maml:para>
+          <maml:para>- Settings (EtcdPlanSettings): The options, other than the topology itself, that were used to create the plan.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Steps (EtcdPlanStep[]): The steps of the plan, in execution order.</maml:para>
+          <maml:para>- Summary (String): A one-sentence summary of the plan, such as Plan: 12 to create, 1 to update, 1 restart on 3 hosts; quorum is kept.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology.</maml:para>
+          <maml:para>- Voters (Int32): The number of voting members in etcd's member list.</maml:para>
+          <maml:para>- Warnings (String[]): Warnings to review before running the plan.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -9156,7 +9461,7 @@
     </command:details>
     <maml:description>
       <maml:para>One execution of a command is called a run. A run that changes a host locks that host, and records its steps in the host's journal. The journal is in /var/lib/etcdha, and only root can read it. The journal keeps the newest 20 runs. From any workstation, you can see who started each run and when. You can also see each run's current step and outcome. This cmdlet changes nothing.</maml:para>
-      <maml:para>Commands that return an EtcdOperation object also record their progress in a second journal: the file journal.jsonl in the staging folder.</maml:para>
+      <maml:para>Commands that return an EtcdOperation object also record their progress in a second journal: the file journal.jsonl in the staging folder. It has a step for each phase, and for each member in a rolling change.</maml:para>
       <maml:para>The cmdlet returns one object for each run, newest first. Its Journals property has the run's entry in each journal.</maml:para>
       <maml:para>If a run's State is Running, the run holds the host's lock. The ExpiresAt property is the time when the lock expires unless the run renews the lock.</maml:para>
       <maml:para>If a run's State is Interrupted, the workstation or the SSH connection failed during the run, or the host restarted. The next run on that host reports the interruption, cleans up after the interrupted run, and then continues with its own work.</maml:para>
@@ -9439,6 +9744,24 @@
         </dev:type>
         <maml:description>
           <maml:para>One run of a cmdlet, as recorded in the journal of a host or of the workstation.</maml:para>
+          <maml:para>- Cluster (String): The names of the cluster's members.</maml:para>
+          <maml:para>- Command (String): The name of the cmdlet that was executed.</maml:para>
+          <maml:para>- EndedAt (DateTimeOffset): When the cmdlet finished; null if it has not finished.</maml:para>
+          <maml:para>- ExpiresAt (DateTimeOffset): When the cmdlet's lock on the host expires unless it is renewed; null if the cmdlet holds no lock.</maml:para>
+          <maml:para>- HostName (String): The host that has this journal; null for the workstation's journal, and for a run on several hosts.</maml:para>
+          <maml:para>- IsStepRunning (Boolean): Whether the cmdlet is running a script on the host.</maml:para>
+          <maml:para>- Journals (EtcdRunJournal[]): The run's entries in the journals of the workstation and of each host.</maml:para>
+          <maml:para>- LastHeartbeat (DateTimeOffset): When the cmdlet last renewed its lock on the host; null if it holds no lock.</maml:para>
+          <maml:para>- Member (EtcdMember): The member whose host has this journal; null for the journal of the workstation or of a control plane host, and for a run on several hosts.</maml:para>
+          <maml:para>- Owner (String): The user who started the cmdlet, as user@workstation.</maml:para>
+          <maml:para>- ProcessId (Int32): The ID of the PowerShell process that ran the cmdlet on the workstation.</maml:para>
+          <maml:para>- RunId (String): The ID of the run, which is the same on every host.</maml:para>
+          <maml:para>- StagingPath (String): The staging folder, which holds the workstation's journal; null if there is none.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the cmdlet started, according to the clock of the machine that has the journal.</maml:para>
+          <maml:para>- State (EtcdRunState): The state of the run.</maml:para>
+          <maml:para>- StepInFlight (EtcdRunJournalStep): The action that was in progress when the cmdlet failed or was interrupted; null if there is no such action.</maml:para>
+          <maml:para>- Steps (EtcdRunJournalStep[]): The steps that the cmdlet started, oldest first.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster; null if unknown.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -9456,6 +9779,14 @@
         <dev:code>Get-EtcdRunJournal ./etcd.yaml -Newest 1 | Format-List State, Owner, StepInFlight, Steps</dev:code>
         <dev:remarks>
           <maml:para>Shows the newest run, with its steps and the step that was in progress.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 3: Find out which member was restarted when ----------</maml:title>
+        <dev:code>(Get-EtcdRunJournal ./etcd.yaml -Newest 1).Steps</dev:code>
+        <dev:remarks>
+          <maml:para>Lists the phases of the newest run. A rolling phase is followed by a step for each member.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -9624,6 +9955,18 @@
         </dev:type>
         <maml:description>
           <maml:para>A public key that an SSH host presents. The handshake verified that the host has the private key. The user must still compare the fingerprint to confirm the host's identity.</maml:para>
+          <maml:para>- CaFingerprint (String): The fingerprint (SHA256:…) of the CA that signed the host certificate; null without a certificate.</maml:para>
+          <maml:para>- Fingerprint (String): The fingerprint, SHA256:…, as ssh-keygen -lf prints it on the host.</maml:para>
+          <maml:para>- HostName (String): The IP address or DNS name of the host that presented the key.</maml:para>
+          <maml:para>- KnownHostsLine (String): The line that you can add to known_hosts to trust this host.</maml:para>
+          <maml:para>- KnownHostsLocation (String): The known_hosts entry that trusts, contradicts or revokes the key, as file:line; null if there is none.</maml:para>
+          <maml:para>- Port (Int32): The SSH port of the host that presented the key.</maml:para>
+          <maml:para>- Principals (String[]): The host name patterns for which the certificate is valid; null without a certificate.</maml:para>
+          <maml:para>- Problem (String): Why the certificate is invalid; null if it is valid, or without a certificate.</maml:para>
+          <maml:para>- Status (EtcdSshHostKeyStatus): The result of checking the key against known_hosts.</maml:para>
+          <maml:para>- Type (String): The key or certificate type, such as ssh-ed25519 or ssh-ed25519-cert-v01@openssh.com.</maml:para>
+          <maml:para>- ValidAfter (DateTimeOffset): When the certificate becomes valid; null if it has no start time, or without a certificate.</maml:para>
+          <maml:para>- ValidBefore (DateTimeOffset): When the certificate expires; null if it never expires, or without a certificate.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -10169,6 +10512,15 @@
         </dev:type>
         <maml:description>
           <maml:para>The four leaf certificates of one member in the staging folder.</maml:para>
+          <maml:para>- Certificates (EtcdCertificate[]): The member's four certificates: etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- Issuer (String): The common name of the CA that has signed the certificates.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- NotAfter (DateTimeOffset): The earliest expiry time among the member's certificates.</maml:para>
+          <maml:para>- Path (String): The absolute path of the member's certificates directory, &lt;staging&gt;/&lt;member&gt;/pki.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Status (EtcdChange): How the cmdlet changed the member's certificates; Unchanged if all of them were already valid.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -10178,6 +10530,21 @@
         </dev:type>
         <maml:description>
           <maml:para>An imported certificate of a member, signed by an external CA. Import-EtcdCertificate returns this type until the member has all four certificates, and then an EtcdCertificateSet.</maml:para>
+          <maml:para>- Folder (String): The certificates directory that Name is relative to, such as /staging/pki.</maml:para>
+          <maml:para>- KeyAlgorithm (EtcdKeyAlgorithm): The key algorithm; null if kubeadm does not support the algorithm.</maml:para>
+          <maml:para>- KeyPath (String): The absolute path of the key file on the workstation; null if there is no key file.</maml:para>
+          <maml:para>- Member (EtcdMember): The member that the certificate belongs to.</maml:para>
+          <maml:para>- Name (String): kubeadm's name for the certificate, which is its relative path without the extension: etcd/ca, etcd/server, etcd/peer, etcd/healthcheck-client or apiserver-etcd-client.</maml:para>
+          <maml:para>- NotAfter (DateTimeOffset): When the certificate expires, in UTC.</maml:para>
+          <maml:para>- NotBefore (DateTimeOffset): When the certificate becomes valid, in UTC.</maml:para>
+          <maml:para>- Path (String): The absolute path of the certificate file on the workstation.</maml:para>
+          <maml:para>- SerialNumber (String): Serial number in lower-case hex.</maml:para>
+          <maml:para>- Sha256 (String): SHA-256 fingerprint of the certificate in lower-case hex.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- Status (EtcdChange): Whether the certificate was just issued, or a valid certificate already existed.</maml:para>
+          <maml:para>- Subject (String): The certificate's subject, such as CN=infra0.</maml:para>
+          <maml:para>- SubjectAlternativeName (String[]): Subject alternative names in the certificate's order, DNS names and IP addresses.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -10565,6 +10932,21 @@
         </dev:type>
         <maml:description>
           <maml:para>The etcd CA in the staging folder: &lt;staging&gt;/pki/etcd/ca.crt and ca.key.</maml:para>
+          <maml:para>- Folder (String): The certificates directory that Name is relative to, such as /staging/pki.</maml:para>
+          <maml:para>- HasKey (Boolean): Whether the CA key is on the workstation.</maml:para>
+          <maml:para>- KeyAlgorithm (EtcdKeyAlgorithm): The key algorithm; null if kubeadm does not support the algorithm.</maml:para>
+          <maml:para>- KeyPath (String): The absolute path of the key file on the workstation; null if there is no key file.</maml:para>
+          <maml:para>- Name (String): kubeadm's name for the certificate, which is its relative path without the extension: etcd/ca, etcd/server, etcd/peer, etcd/healthcheck-client or apiserver-etcd-client.</maml:para>
+          <maml:para>- NotAfter (DateTimeOffset): When the certificate expires, in UTC.</maml:para>
+          <maml:para>- NotBefore (DateTimeOffset): When the certificate becomes valid, in UTC.</maml:para>
+          <maml:para>- Path (String): The absolute path of the certificate file on the workstation.</maml:para>
+          <maml:para>- SerialNumber (String): Serial number in lower-case hex.</maml:para>
+          <maml:para>- Sha256 (String): SHA-256 fingerprint of the certificate in lower-case hex.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- Status (EtcdChange): Whether the certificate was just issued, or a valid certificate already existed.</maml:para>
+          <maml:para>- Subject (String): The certificate's subject, such as CN=infra0.</maml:para>
+          <maml:para>- SubjectAlternativeName (String[]): Subject alternative names in the certificate's order, DNS names and IP addresses.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology that the CA was created for; null if none was given.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -11516,6 +11898,47 @@
         </dev:type>
         <maml:description>
           <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
+          <maml:para>- BackupSchedule (EtcdBackupScheduleSettings): The schedule on which the hosts take backups.</maml:para>
+          <maml:para>- CaCertificateValidityPeriod (TimeSpan): How long the CA certificate is valid.</maml:para>
+          <maml:para>- CaKeyHost (String): The name of the member whose host stores the CA's private key, or none if no host stores the key.</maml:para>
+          <maml:para>- CertificateValidityPeriod (TimeSpan): Validity of leaf certificates; kubeadm's default is 8760 h.</maml:para>
+          <maml:para>- CertificatesDir (String): The absolute path of the certificates directory on the hosts.</maml:para>
+          <maml:para>- CisHardening (Boolean): Whether the files meet the etcd checks of the CIS Kubernetes Benchmark.</maml:para>
+          <maml:para>- ClientPort (Int32): The default client port of the members.</maml:para>
+          <maml:para>- ClusterId (String): The cluster's ID, in lower-case hex as etcdctl prints it; null if the cluster has not been installed yet.</maml:para>
+          <maml:para>- ClusterUid (String): The cluster's UID, a lower-case UUID; null while ClusterId is null.</maml:para>
+          <maml:para>- ControlPlane (EtcdSshTarget[]): The control plane hosts whose API servers use this etcd cluster.</maml:para>
+          <maml:para>- ControlPlaneCertificatesDir (String): The absolute path of the certificates directory on the control plane hosts.</maml:para>
+          <maml:para>- DataDir (String): The absolute path of etcd's data directory on the hosts.</maml:para>
+          <maml:para>- EncryptionAlgorithm (EtcdKeyAlgorithm): The key algorithm of the CA and of every leaf certificate.</maml:para>
+          <maml:para>- ExtraArgs (EtcdNameValue[]): Extra etcd arguments for all members.</maml:para>
+          <maml:para>- ExtraEnvs (EtcdEnvironmentVariable[]): Extra environment variables of the etcd container.</maml:para>
+          <maml:para>- HealthCheckTimeout (TimeSpan): How long etcd may take to become healthy before the kubelet's startup probe restarts it.</maml:para>
+          <maml:para>- Image (String): The whole image reference; null if the repository or the tag is kubeadm's default.</maml:para>
+          <maml:para>- ImageDigest (String): The digest that pins the image, such as sha256:…, or null.</maml:para>
+          <maml:para>- ImageName (String): The last part of the image's repository, as in &lt;repository&gt;/&lt;name&gt;:&lt;tag&gt;.</maml:para>
+          <maml:para>- ImageRepository (String): The repository of the etcd image, as in &lt;repository&gt;/etcd:&lt;tag&gt;.</maml:para>
+          <maml:para>- ImageTag (String): The etcd image tag, used exactly as given.</maml:para>
+          <maml:para>- InitialClusterToken (String): The value of etcd's initial-cluster-token flag.</maml:para>
+          <maml:para>- InitialClusterTokenGenerated (Boolean): Whether the initial-cluster-token was generated by New-EtcdTopology instead of specified by the user.</maml:para>
+          <maml:para>- KeepBootstrap (Boolean): Whether the manifests keep the kubeadm guide's initial-cluster-state=new after the installation.</maml:para>
+          <maml:para>- KubeadmApiVersion (String): The kubeadm API version, such as v1beta4.</maml:para>
+          <maml:para>- Kubelet (EtcdKubeletOptions): How the kubelet of every host is configured.</maml:para>
+          <maml:para>- KubernetesVersion (String): The Kubernetes version, vX.Y.Z.</maml:para>
+          <maml:para>- ManagedBy (EtcdManager): The tool that manages the members.</maml:para>
+          <maml:para>- MemberListGuessed (Boolean): Whether an import found no proof of the member list, so the cluster may have other members.</maml:para>
+          <maml:para>- Members (EtcdMember[]): The cluster's members, in the order in which etcd's initial-cluster flag lists them.</maml:para>
+          <maml:para>- MetricsPort (Int32): The default loopback port of the members for metrics and probes.</maml:para>
+          <maml:para>- Name (String): The display name of the cluster; if null, the member names are shown.</maml:para>
+          <maml:para>- OmitArgs (String[]): The names of flags that kubeadm sets by default, and that the manifests must not have, such as snapshot-count.</maml:para>
+          <maml:para>- Patches (EtcdPatch[]): The patches that are applied, in this order, to every member's manifest.</maml:para>
+          <maml:para>- Path (String): The absolute path of the file that the topology was read from or first exported to, or null.</maml:para>
+          <maml:para>- PeerCertSans (String[]): Additional SANs for every member's peer certificate.</maml:para>
+          <maml:para>- PeerPort (Int32): The default peer port of the members.</maml:para>
+          <maml:para>- ServerCertSans (String[]): Additional SANs for every member's server certificate.</maml:para>
+          <maml:para>- Ssh (EtcdSshSettings): The default SSH settings for members whose SSH target does not override them.</maml:para>
+          <maml:para>- ThroughSsh (Boolean): Whether the workstation reaches etcd's ports only through the SSH connection to each host.</maml:para>
+          <maml:para>- Unmanaged (EtcdUnmanagedFiles): The files that EtcdHa neither compares nor replaces.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -11674,6 +12097,47 @@
         </dev:type>
         <maml:description>
           <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
+          <maml:para>- BackupSchedule (EtcdBackupScheduleSettings): The schedule on which the hosts take backups.</maml:para>
+          <maml:para>- CaCertificateValidityPeriod (TimeSpan): How long the CA certificate is valid.</maml:para>
+          <maml:para>- CaKeyHost (String): The name of the member whose host stores the CA's private key, or none if no host stores the key.</maml:para>
+          <maml:para>- CertificateValidityPeriod (TimeSpan): Validity of leaf certificates; kubeadm's default is 8760 h.</maml:para>
+          <maml:para>- CertificatesDir (String): The absolute path of the certificates directory on the hosts.</maml:para>
+          <maml:para>- CisHardening (Boolean): Whether the files meet the etcd checks of the CIS Kubernetes Benchmark.</maml:para>
+          <maml:para>- ClientPort (Int32): The default client port of the members.</maml:para>
+          <maml:para>- ClusterId (String): The cluster's ID, in lower-case hex as etcdctl prints it; null if the cluster has not been installed yet.</maml:para>
+          <maml:para>- ClusterUid (String): The cluster's UID, a lower-case UUID; null while ClusterId is null.</maml:para>
+          <maml:para>- ControlPlane (EtcdSshTarget[]): The control plane hosts whose API servers use this etcd cluster.</maml:para>
+          <maml:para>- ControlPlaneCertificatesDir (String): The absolute path of the certificates directory on the control plane hosts.</maml:para>
+          <maml:para>- DataDir (String): The absolute path of etcd's data directory on the hosts.</maml:para>
+          <maml:para>- EncryptionAlgorithm (EtcdKeyAlgorithm): The key algorithm of the CA and of every leaf certificate.</maml:para>
+          <maml:para>- ExtraArgs (EtcdNameValue[]): Extra etcd arguments for all members.</maml:para>
+          <maml:para>- ExtraEnvs (EtcdEnvironmentVariable[]): Extra environment variables of the etcd container.</maml:para>
+          <maml:para>- HealthCheckTimeout (TimeSpan): How long etcd may take to become healthy before the kubelet's startup probe restarts it.</maml:para>
+          <maml:para>- Image (String): The whole image reference; null if the repository or the tag is kubeadm's default.</maml:para>
+          <maml:para>- ImageDigest (String): The digest that pins the image, such as sha256:…, or null.</maml:para>
+          <maml:para>- ImageName (String): The last part of the image's repository, as in &lt;repository&gt;/&lt;name&gt;:&lt;tag&gt;.</maml:para>
+          <maml:para>- ImageRepository (String): The repository of the etcd image, as in &lt;repository&gt;/etcd:&lt;tag&gt;.</maml:para>
+          <maml:para>- ImageTag (String): The etcd image tag, used exactly as given.</maml:para>
+          <maml:para>- InitialClusterToken (String): The value of etcd's initial-cluster-token flag.</maml:para>
+          <maml:para>- InitialClusterTokenGenerated (Boolean): Whether the initial-cluster-token was generated by New-EtcdTopology instead of specified by the user.</maml:para>
+          <maml:para>- KeepBootstrap (Boolean): Whether the manifests keep the kubeadm guide's initial-cluster-state=new after the installation.</maml:para>
+          <maml:para>- KubeadmApiVersion (String): The kubeadm API version, such as v1beta4.</maml:para>
+          <maml:para>- Kubelet (EtcdKubeletOptions): How the kubelet of every host is configured.</maml:para>
+          <maml:para>- KubernetesVersion (String): The Kubernetes version, vX.Y.Z.</maml:para>
+          <maml:para>- ManagedBy (EtcdManager): The tool that manages the members.</maml:para>
+          <maml:para>- MemberListGuessed (Boolean): Whether an import found no proof of the member list, so the cluster may have other members.</maml:para>
+          <maml:para>- Members (EtcdMember[]): The cluster's members, in the order in which etcd's initial-cluster flag lists them.</maml:para>
+          <maml:para>- MetricsPort (Int32): The default loopback port of the members for metrics and probes.</maml:para>
+          <maml:para>- Name (String): The display name of the cluster; if null, the member names are shown.</maml:para>
+          <maml:para>- OmitArgs (String[]): The names of flags that kubeadm sets by default, and that the manifests must not have, such as snapshot-count.</maml:para>
+          <maml:para>- Patches (EtcdPatch[]): The patches that are applied, in this order, to every member's manifest.</maml:para>
+          <maml:para>- Path (String): The absolute path of the file that the topology was read from or first exported to, or null.</maml:para>
+          <maml:para>- PeerCertSans (String[]): Additional SANs for every member's peer certificate.</maml:para>
+          <maml:para>- PeerPort (Int32): The default peer port of the members.</maml:para>
+          <maml:para>- ServerCertSans (String[]): Additional SANs for every member's server certificate.</maml:para>
+          <maml:para>- Ssh (EtcdSshSettings): The default SSH settings for members whose SSH target does not override them.</maml:para>
+          <maml:para>- ThroughSsh (Boolean): Whether the workstation reaches etcd's ports only through the SSH connection to each host.</maml:para>
+          <maml:para>- Unmanaged (EtcdUnmanagedFiles): The files that EtcdHa neither compares nor replaces.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -12180,6 +12644,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -12568,6 +13043,18 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of pulling the etcd image on one host.</maml:para>
+          <maml:para>- Changed (Int32): How many of the Steps changed something on the host.</maml:para>
+          <maml:para>- Digest (String): The ID or digest of the etcd image, as sha256:…; null if the host's container tool did not report it.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the work on the host took, from opening the SSH connection until the host's last response.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- HostName (String): The SSH target of the member's host.</maml:para>
+          <maml:para>- Image (String): The name and tag of the etcd container image, such as registry.k8s.io/etcd:3.6.8-0.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Status (EtcdChange): The overall change, combined from the Steps.</maml:para>
+          <maml:para>- Steps (EtcdStepResult[]): The steps on the host, in the order in which they ran.</maml:para>
+          <maml:para>- Tool (String): The container tool that was used on the host: crictl, ctr, podman or docker.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -13007,6 +13494,24 @@
         </dev:type>
         <maml:description>
           <maml:para>The kubelet of one host, configured to run static pods without a control plane.</maml:para>
+          <maml:para>- ActiveState (String): The state of the kubelet's systemd unit, as systemd reports it in ActiveState, such as active.</maml:para>
+          <maml:para>- CgroupDriver (String): The kubelet's cgroup driver: systemd or cgroupfs.</maml:para>
+          <maml:para>- Changed (Int32): How many of the Steps changed something on the host.</maml:para>
+          <maml:para>- ConfigPath (String): The KubeletConfiguration file that the drop-in points to; null if the kubelet uses only flags.</maml:para>
+          <maml:para>- ContainerRuntime (EtcdContainerRuntime): The container runtime that listens on ContainerRuntimeEndpoint; null if none was found.</maml:para>
+          <maml:para>- ContainerRuntimeEndpoint (String): The unix:// URL of the container runtime socket; null if none is configured, as with dockershim.</maml:para>
+          <maml:para>- DropInPath (String): The path of the systemd drop-in file that defines how the kubelet is started.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the work on the host took, from opening the SSH connection until the host's last response.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- Generation (EtcdKubeletGeneration): The kubelet configuration format on the host: command-line flags or a KubeletConfiguration file.</maml:para>
+          <maml:para>- HostName (String): The SSH target of the member's host.</maml:para>
+          <maml:para>- KubeletVersion (String): The version that kubelet --version reports, such as v1.33.13; null if unknown.</maml:para>
+          <maml:para>- ManifestDirectory (String): The path of the folder in which the kubelet looks for static pod manifests.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Status (EtcdChange): The overall change, combined from the Steps.</maml:para>
+          <maml:para>- Steps (EtcdStepResult[]): The steps on the host, in the order in which they ran.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -13499,6 +14004,18 @@
         </dev:type>
         <maml:description>
           <maml:para>The etcd static pod manifest of one member on its host.</maml:para>
+          <maml:para>- Changed (Int32): How many of the Steps changed something on the host.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the work on the host took, from opening the SSH connection until the host's last response.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- Generator (EtcdManifestGenerator): The tool that generated the manifest.</maml:para>
+          <maml:para>- HostName (String): The SSH target of the member's host.</maml:para>
+          <maml:para>- Image (String): The etcd container image that the static pod manifest specifies.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- Path (String): The path of the etcd static pod manifest on the host.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Status (EtcdChange): The overall change, combined from the Steps.</maml:para>
+          <maml:para>- Steps (EtcdStepResult[]): The steps on the host, in the order in which they ran.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -13817,6 +14334,16 @@
         </dev:type>
         <maml:description>
           <maml:para>A metric of a member, with the limit that the etcd documentation recommends.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- Limit (Double): The highest acceptable value of the metric; null if the etcd documentation gives no limit.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- Metric (EtcdMetric): The etcd metric that was measured.</maml:para>
+          <maml:para>- Passed (Boolean): Whether the measured value is at or below Limit.</maml:para>
+          <maml:para>- Peer (String): The member to which a round-trip time was measured: its name, or its ID if its metrics were not read.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
+          <maml:para>- Unit (String): The unit of the measured value: s for seconds, % for a percentage, or in 15 min for a count within 15 minutes.</maml:para>
+          <maml:para>- Value (Double): The measured value of the metric.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -14450,6 +14977,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -14804,6 +15342,20 @@
         </dev:type>
         <maml:description>
           <maml:para>The quorum status of a running cluster: its voters, their health, and its fault tolerance.</maml:para>
+          <maml:para>- ClusterId (String): The cluster ID in lower-case hex; null if no member reported it.</maml:para>
+          <maml:para>- FaultTolerance (Int32): How many more members can fail before the cluster loses quorum.</maml:para>
+          <maml:para>- HasQuorum (Boolean): Whether the cluster has quorum; null if unknown.</maml:para>
+          <maml:para>- Healthy (Int32): The number of healthy voting members.</maml:para>
+          <maml:para>- IsMemberListKnown (Boolean): Whether etcd's member list could be read.</maml:para>
+          <maml:para>- Leader (String): The name of the leader; null if there is no leader or no member reported one.</maml:para>
+          <maml:para>- Members (EtcdQuorumMember[]): The members in the cluster's member list, or the members of the topology if the list could not be read.</maml:para>
+          <maml:para>- Problems (String[]): Descriptions of the cluster's problems, such as unhealthy members; empty if no problem was found.</maml:para>
+          <maml:para>- Quorum (Int32): The number of healthy voting members that the cluster needs: a majority.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- Summary (String): The quorum status in one sentence.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
+          <maml:para>- Unknown (Int32): The number of voting members that could not be queried.</maml:para>
+          <maml:para>- Voters (Int32): The number of voting members.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -14974,6 +15526,21 @@
         </dev:type>
         <maml:description>
           <maml:para>The etcd CA in the staging folder: &lt;staging&gt;/pki/etcd/ca.crt and ca.key.</maml:para>
+          <maml:para>- Folder (String): The certificates directory that Name is relative to, such as /staging/pki.</maml:para>
+          <maml:para>- HasKey (Boolean): Whether the CA key is on the workstation.</maml:para>
+          <maml:para>- KeyAlgorithm (EtcdKeyAlgorithm): The key algorithm; null if kubeadm does not support the algorithm.</maml:para>
+          <maml:para>- KeyPath (String): The absolute path of the key file on the workstation; null if there is no key file.</maml:para>
+          <maml:para>- Name (String): kubeadm's name for the certificate, which is its relative path without the extension: etcd/ca, etcd/server, etcd/peer, etcd/healthcheck-client or apiserver-etcd-client.</maml:para>
+          <maml:para>- NotAfter (DateTimeOffset): When the certificate expires, in UTC.</maml:para>
+          <maml:para>- NotBefore (DateTimeOffset): When the certificate becomes valid, in UTC.</maml:para>
+          <maml:para>- Path (String): The absolute path of the certificate file on the workstation.</maml:para>
+          <maml:para>- SerialNumber (String): Serial number in lower-case hex.</maml:para>
+          <maml:para>- Sha256 (String): SHA-256 fingerprint of the certificate in lower-case hex.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- Status (EtcdChange): Whether the certificate was just issued, or a valid certificate already existed.</maml:para>
+          <maml:para>- Subject (String): The certificate's subject, such as CN=infra0.</maml:para>
+          <maml:para>- SubjectAlternativeName (String[]): Subject alternative names in the certificate's order, DNS names and IP addresses.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology that the CA was created for; null if none was given.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -15232,6 +15799,18 @@
         </dev:type>
         <maml:description>
           <maml:para>A certificate signing request (CSR) in the staging folder, to be signed by an external CA.</maml:para>
+          <maml:para>- ExtendedKeyUsage (String[]): The requested extended key usages: serverAuth, clientAuth.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- KeyAlgorithm (EtcdKeyAlgorithm): The algorithm of the key.</maml:para>
+          <maml:para>- KeyPath (String): The absolute path of the private key.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- Name (String): The certificate's file name in kubeadm's pki directory, without extension: etcd/server, etcd/peer, etcd/healthcheck-client or apiserver-etcd-client.</maml:para>
+          <maml:para>- Path (String): The absolute path of the CSR file (PKCS#10, PEM) to send to the CA: &lt;staging&gt;/&lt;member&gt;/pki/….csr.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Status (EtcdChange): Whether the certificate signing request was created by this command or was already up to date.</maml:para>
+          <maml:para>- Subject (String): The requested subject, such as CN=infra0.</maml:para>
+          <maml:para>- SubjectAlternativeName (String[]): The requested subject alternative names: DNS names and IP addresses.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -15466,6 +16045,15 @@
         </dev:type>
         <maml:description>
           <maml:para>The four leaf certificates of one member in the staging folder.</maml:para>
+          <maml:para>- Certificates (EtcdCertificate[]): The member's four certificates: etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- Issuer (String): The common name of the CA that has signed the certificates.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- NotAfter (DateTimeOffset): The earliest expiry time among the member's certificates.</maml:para>
+          <maml:para>- Path (String): The absolute path of the member's certificates directory, &lt;staging&gt;/&lt;member&gt;/pki.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Status (EtcdChange): How the cmdlet changed the member's certificates; Unchanged if all of them were already valid.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -15985,6 +16573,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -16434,6 +17033,15 @@
         </dev:type>
         <maml:description>
           <maml:para>The etcd.external section of a kubeadm configuration, which points a control plane to this cluster.</maml:para>
+          <maml:para>- ApiVersion (String): The kubeadm API version of the generated configuration, such as v1beta4.</maml:para>
+          <maml:para>- CaFile (String): The path of etcd's CA certificate on the control plane host.</maml:para>
+          <maml:para>- CertFile (String): The path, on the control plane host, of the client certificate with which the API server connects to etcd.</maml:para>
+          <maml:para>- Content (String): The generated kubeadm configuration as text.</maml:para>
+          <maml:para>- Endpoints (String[]): The members' client URLs.</maml:para>
+          <maml:para>- KeyFile (String): The path, on the control plane host, of the private key for the API server's etcd client certificate.</maml:para>
+          <maml:para>- Path (String): The absolute path of the file that the kubeadm configuration was saved to; null if no output file was requested.</maml:para>
+          <maml:para>- Status (EtcdChange): Whether the output file was written or was already up to date; null if no output file was requested.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -16791,6 +17399,14 @@
         </dev:type>
         <maml:description>
           <maml:para>One member's kubeadm configuration in the staging folder.</maml:para>
+          <maml:para>- ApiVersion (String): kubeadm API version, such as v1beta4.</maml:para>
+          <maml:para>- Content (String): The text of the member's kubeadmcfg.yaml.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- Path (String): The absolute path of the file: &lt;staging&gt;/&lt;member&gt;/kubeadmcfg.yaml.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Status (EtcdChange): Whether the file was written or was already up to date.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -17218,6 +17834,21 @@
         </dev:type>
         <maml:description>
           <maml:para>An etcd member: its name, the address at which peers and clients reach it, and the SSH target of its host. PowerShell converts a string such as infra0=10.0.0.6 to this type. An object that has only a name is equal to any member with that name. You can therefore filter by member name, as in Where-Object Member -eq infra0.</maml:para>
+          <maml:para>- Address (String): The member's IPv4 or IPv6 address, in canonical form.</maml:para>
+          <maml:para>- ClientPort (Int32): The client port; null to use the topology's client port.</maml:para>
+          <maml:para>- DnsName (String): The DNS name that peers and clients use to reach the host.</maml:para>
+          <maml:para>- ExtraArgs (EtcdNameValue[]): Extra etcd arguments for this member.</maml:para>
+          <maml:para>- ExtraEnvs (EtcdEnvironmentVariable[]): Extra environment variables for this member's etcd container.</maml:para>
+          <maml:para>- Kubelet (EtcdKubeletOptions): The kubelet options for this member's host.</maml:para>
+          <maml:para>- MetricsPort (Int32): The loopback port for metrics and probes; null to use the topology's metrics port.</maml:para>
+          <maml:para>- Name (String): The member's name (--name) and the node name in its certificates.</maml:para>
+          <maml:para>- OmitArgs (String[]): The default flags that this member's manifest must not have, in addition to those in the topology.</maml:para>
+          <maml:para>- Patches (EtcdPatch[]): The patches for this member's manifest.</maml:para>
+          <maml:para>- PeerCertSans (String[]): Additional SANs for this member's peer certificate.</maml:para>
+          <maml:para>- PeerPort (Int32): The peer port; null to use the topology's peer port.</maml:para>
+          <maml:para>- ServerCertSans (String[]): Additional SANs for this member's server certificate.</maml:para>
+          <maml:para>- Ssh (EtcdSshTarget): How to connect to the member's host over SSH.</maml:para>
+          <maml:para>- UnknownSettings (String): Why the import could not read this member's settings; null if it could.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -17776,6 +18407,25 @@
         </dev:type>
         <maml:description>
           <maml:para>The address and settings for connecting to a host over SSH. The object is immutable. PowerShell converts a string of the form [user@]host[:port] to this type. Write an IPv6 address with a port as user@[fd00::6]:22. A property that is null takes its value from the topology's SSH settings, then from ~/.ssh/config, then from OpenSSH's defaults.</maml:para>
+          <maml:para>- AllowWeakAlgorithms (Boolean): Whether to also offer weak or broken algorithms (SHA-1, CBC, 3DES), with the lowest priority.</maml:para>
+          <maml:para>- CertificateFile (String[]): OpenSSH user certificates for the private keys.</maml:para>
+          <maml:para>- CommandTimeout (TimeSpan): Time allowed for one command on a host; by default, each remote command has its own built-in timeout.</maml:para>
+          <maml:para>- ConfigFile (String): The OpenSSH configuration file for this host, or none to read no file.</maml:para>
+          <maml:para>- ConnectTimeout (TimeSpan): Time allowed to connect and log in; by default 30 seconds.</maml:para>
+          <maml:para>- Host (String): An IPv4 or IPv6 address (without brackets), a DNS name, or a host alias from ~/.ssh/config.</maml:para>
+          <maml:para>- HostKeyFingerprint (String): The host key fingerprint for Pinned: SHA256:…, as ssh-keygen -lf prints it.</maml:para>
+          <maml:para>- HostKeyPolicy (EtcdHostKeyPolicy): How to handle an unknown host key; by default Strict.</maml:para>
+          <maml:para>- IdentitiesOnly (Boolean): Whether to use only those ssh-agent keys that match an identity file or certificate.</maml:para>
+          <maml:para>- IdentityAgent (String): Which ssh-agent to use.</maml:para>
+          <maml:para>- IdentityFile (String[]): Private key files, tried in order; by default ~/.ssh/id_ed25519, id_ecdsa, id_rsa.</maml:para>
+          <maml:para>- JumpHost (EtcdSshTarget[]): The SSH jump hosts, in the order in which the connection passes through them; empty for a direct connection.</maml:para>
+          <maml:para>- KeyPassphrase (SecureString): The passphrase of encrypted identity files; null to prompt when needed.</maml:para>
+          <maml:para>- KnownHostsFile (String[]): known_hosts files; by default ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts.</maml:para>
+          <maml:para>- Password (SecureString): The login password of User; null to skip password authentication.</maml:para>
+          <maml:para>- Port (Int32): TCP port of sshd; by default 22.</maml:para>
+          <maml:para>- SudoMode (EtcdSudoMode): How commands get root privileges on a host; by default Auto.</maml:para>
+          <maml:para>- SudoPassword (SecureString): The sudo password; null to use Password.</maml:para>
+          <maml:para>- User (String): The user to log in as; by default the current user.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -18015,6 +18665,15 @@
         </dev:type>
         <maml:description>
           <maml:para>One member's static pod manifest in the staging folder.</maml:para>
+          <maml:para>- Content (String): The text of the static pod manifest.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- Image (String): The etcd image in the manifest.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- Path (String): The absolute path of the file: &lt;staging&gt;/&lt;member&gt;/etcd.yaml.</maml:para>
+          <maml:para>- Sha256 (String): SHA-256 of the file, in lower-case hexadecimal, as sha256sum prints it.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Status (EtcdChange): Whether the file was written or was already up to date.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -19624,6 +20283,47 @@
         </dev:type>
         <maml:description>
           <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
+          <maml:para>- BackupSchedule (EtcdBackupScheduleSettings): The schedule on which the hosts take backups.</maml:para>
+          <maml:para>- CaCertificateValidityPeriod (TimeSpan): How long the CA certificate is valid.</maml:para>
+          <maml:para>- CaKeyHost (String): The name of the member whose host stores the CA's private key, or none if no host stores the key.</maml:para>
+          <maml:para>- CertificateValidityPeriod (TimeSpan): Validity of leaf certificates; kubeadm's default is 8760 h.</maml:para>
+          <maml:para>- CertificatesDir (String): The absolute path of the certificates directory on the hosts.</maml:para>
+          <maml:para>- CisHardening (Boolean): Whether the files meet the etcd checks of the CIS Kubernetes Benchmark.</maml:para>
+          <maml:para>- ClientPort (Int32): The default client port of the members.</maml:para>
+          <maml:para>- ClusterId (String): The cluster's ID, in lower-case hex as etcdctl prints it; null if the cluster has not been installed yet.</maml:para>
+          <maml:para>- ClusterUid (String): The cluster's UID, a lower-case UUID; null while ClusterId is null.</maml:para>
+          <maml:para>- ControlPlane (EtcdSshTarget[]): The control plane hosts whose API servers use this etcd cluster.</maml:para>
+          <maml:para>- ControlPlaneCertificatesDir (String): The absolute path of the certificates directory on the control plane hosts.</maml:para>
+          <maml:para>- DataDir (String): The absolute path of etcd's data directory on the hosts.</maml:para>
+          <maml:para>- EncryptionAlgorithm (EtcdKeyAlgorithm): The key algorithm of the CA and of every leaf certificate.</maml:para>
+          <maml:para>- ExtraArgs (EtcdNameValue[]): Extra etcd arguments for all members.</maml:para>
+          <maml:para>- ExtraEnvs (EtcdEnvironmentVariable[]): Extra environment variables of the etcd container.</maml:para>
+          <maml:para>- HealthCheckTimeout (TimeSpan): How long etcd may take to become healthy before the kubelet's startup probe restarts it.</maml:para>
+          <maml:para>- Image (String): The whole image reference; null if the repository or the tag is kubeadm's default.</maml:para>
+          <maml:para>- ImageDigest (String): The digest that pins the image, such as sha256:…, or null.</maml:para>
+          <maml:para>- ImageName (String): The last part of the image's repository, as in &lt;repository&gt;/&lt;name&gt;:&lt;tag&gt;.</maml:para>
+          <maml:para>- ImageRepository (String): The repository of the etcd image, as in &lt;repository&gt;/etcd:&lt;tag&gt;.</maml:para>
+          <maml:para>- ImageTag (String): The etcd image tag, used exactly as given.</maml:para>
+          <maml:para>- InitialClusterToken (String): The value of etcd's initial-cluster-token flag.</maml:para>
+          <maml:para>- InitialClusterTokenGenerated (Boolean): Whether the initial-cluster-token was generated by New-EtcdTopology instead of specified by the user.</maml:para>
+          <maml:para>- KeepBootstrap (Boolean): Whether the manifests keep the kubeadm guide's initial-cluster-state=new after the installation.</maml:para>
+          <maml:para>- KubeadmApiVersion (String): The kubeadm API version, such as v1beta4.</maml:para>
+          <maml:para>- Kubelet (EtcdKubeletOptions): How the kubelet of every host is configured.</maml:para>
+          <maml:para>- KubernetesVersion (String): The Kubernetes version, vX.Y.Z.</maml:para>
+          <maml:para>- ManagedBy (EtcdManager): The tool that manages the members.</maml:para>
+          <maml:para>- MemberListGuessed (Boolean): Whether an import found no proof of the member list, so the cluster may have other members.</maml:para>
+          <maml:para>- Members (EtcdMember[]): The cluster's members, in the order in which etcd's initial-cluster flag lists them.</maml:para>
+          <maml:para>- MetricsPort (Int32): The default loopback port of the members for metrics and probes.</maml:para>
+          <maml:para>- Name (String): The display name of the cluster; if null, the member names are shown.</maml:para>
+          <maml:para>- OmitArgs (String[]): The names of flags that kubeadm sets by default, and that the manifests must not have, such as snapshot-count.</maml:para>
+          <maml:para>- Patches (EtcdPatch[]): The patches that are applied, in this order, to every member's manifest.</maml:para>
+          <maml:para>- Path (String): The absolute path of the file that the topology was read from or first exported to, or null.</maml:para>
+          <maml:para>- PeerCertSans (String[]): Additional SANs for every member's peer certificate.</maml:para>
+          <maml:para>- PeerPort (Int32): The default peer port of the members.</maml:para>
+          <maml:para>- ServerCertSans (String[]): Additional SANs for every member's server certificate.</maml:para>
+          <maml:para>- Ssh (EtcdSshSettings): The default SSH settings for members whose SSH target does not override them.</maml:para>
+          <maml:para>- ThroughSsh (Boolean): Whether the workstation reaches etcd's ports only through the SSH connection to each host.</maml:para>
+          <maml:para>- Unmanaged (EtcdUnmanagedFiles): The files that EtcdHa neither compares nor replaces.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -20135,6 +20835,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -20893,6 +21604,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -21183,6 +21905,28 @@
         </dev:type>
         <maml:description>
           <maml:para>A cluster backup on the workstation: a snapshot of the data, and the cluster's configuration files next to it.</maml:para>
+          <maml:para>- BackupPath (String): The same as Path.</maml:para>
+          <maml:para>- Cluster (String): The name of the topology, or the member names if the topology has no name.</maml:para>
+          <maml:para>- ClusterId (String): The cluster ID in lower-case hex; null if no member reported it.</maml:para>
+          <maml:para>- ClusterUid (String): The UID of the cluster, which survives a restore; null if it was unknown when the backup was taken.</maml:para>
+          <maml:para>- CompressedLength (Int64): Size of the compressed snapshot file in bytes; null if the snapshot is not compressed.</maml:para>
+          <maml:para>- EncryptedSha256 (String): SHA-256 of the encrypted file in lower-case hex, recorded by Protect-EtcdSnapshot; null when none was recorded.</maml:para>
+          <maml:para>- HasLeader (Boolean): Whether the member had a leader.</maml:para>
+          <maml:para>- Images (EtcdBackupImage[]): The container images that the members were running when the backup was taken.</maml:para>
+          <maml:para>- IsComplete (Boolean): Whether the backup has every file needed to rebuild the cluster, except private keys.</maml:para>
+          <maml:para>- IsCopied (Boolean): Whether -CopyScript copied the backup to another location; null without that parameter.</maml:para>
+          <maml:para>- IsEncrypted (Boolean): Whether the backup contains its snapshot only in encrypted form.</maml:para>
+          <maml:para>- IsNewestOfSeveralClusters (Boolean): Whether the backup was salvaged from a database with several clusters, and has the one that etcd served last.</maml:para>
+          <maml:para>- IsVerified (Boolean): Whether the snapshot passed the integrity check, no mismatch with the members' data hash was found, and the file's size has not changed since the backup.</maml:para>
+          <maml:para>- Length (Int64): Size of the snapshot file in bytes, after compression and before encryption.</maml:para>
+          <maml:para>- MissingFiles (String[]): The files that are missing or unusable, such as the manifest of a member whose host was down.</maml:para>
+          <maml:para>- Path (String): The absolute path of the snapshot file, or of the encrypted file if the backup has only that one.</maml:para>
+          <maml:para>- Problem (String): Why the backup's description cannot be read; null if it can.</maml:para>
+          <maml:para>- Revision (Int64): The latest revision in the snapshot.</maml:para>
+          <maml:para>- Snapshot (EtcdSnapshot): The result of verifying the snapshot when the backup was taken.</maml:para>
+          <maml:para>- Source (String): The member that the snapshot was taken from, or the database that it was salvaged from.</maml:para>
+          <maml:para>- Time (DateTimeOffset): When the backup was taken, in UTC.</maml:para>
+          <maml:para>- Timeline (String): The timeline of the data, preceded by its ancestors, such as a1,b2:restore:1200.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -21790,6 +22534,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -22764,6 +23519,14 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of Repair-EtcdDatabase: a salvaged backup, and what is known to be missing or doubtful in it.</maml:para>
+          <maml:para>- Backup (EtcdBackup): The salvaged backup.</maml:para>
+          <maml:para>- Doubts (EtcdSalvageFinding[]): The keys of a kind that can be wrong, although nothing shows that they are, such as values that span pages.</maml:para>
+          <maml:para>- Findings (EtcdSalvageFinding[]): The keys that are known to be lost or in doubt.</maml:para>
+          <maml:para>- FindingsPath (String): The absolute path of a CSV file with Findings, in the folder beside the snapshot.</maml:para>
+          <maml:para>- IsTreeIntact (Boolean): Whether the database's own tree was complete and current.</maml:para>
+          <maml:para>- Path (String): The absolute path of the salvaged snapshot.</maml:para>
+          <maml:para>- Types (EtcdSalvagedType[]): The number of salvaged keys of each resource type.</maml:para>
+          <maml:para>- Warnings (String[]): The losses that Findings cannot show, such as those of unknown keys, members, leases or users.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -23338,6 +24101,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -23748,6 +24522,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -24767,6 +25552,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -25401,6 +26197,12 @@
         </dev:type>
         <maml:description>
           <maml:para>What Restore-EtcdObject has done with one object.</maml:para>
+          <maml:para>- Key (String): The key in etcd.</maml:para>
+          <maml:para>- Name (String): The object's name.</maml:para>
+          <maml:para>- Namespace (String): The object's namespace; empty for a cluster-scoped object.</maml:para>
+          <maml:para>- Reason (String): Why the object was not restored, or may differ from the snapshot; empty if it is back.</maml:para>
+          <maml:para>- ResourceType (String): The plural name of the type, such as secrets or certificates.cert-manager.io.</maml:para>
+          <maml:para>- State (EtcdObjectState): Whether the object is back.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -26075,6 +26877,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -26462,6 +27275,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -26861,6 +27685,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -27567,6 +28402,38 @@
         </dev:type>
         <maml:description>
           <maml:para>The health of one endpoint, as etcdctl endpoint health and endpoint status report it.</maml:para>
+          <maml:para>- Alarms (String[]): The cluster's active etcd alarms, such as NOSPACE.</maml:para>
+          <maml:para>- CertificateNotAfter (DateTimeOffset): When the certificate that the member presented expires, in UTC; null if no connection was established.</maml:para>
+          <maml:para>- ClusterId (String): The cluster ID in lower-case hex without padding; null if the member did not respond.</maml:para>
+          <maml:para>- ClusterRaftIndex (UInt64): The highest Raft index that any member of the cluster reported in the same check; null if no other member was queried.</maml:para>
+          <maml:para>- DbSize (Int64): Size of the database file in bytes.</maml:para>
+          <maml:para>- DbSizeInUse (Int64): The bytes in use in the database file, which is its size after defragmentation; null for etcd 3.3 and earlier.</maml:para>
+          <maml:para>- DbSizeQuota (Int64): The database quota in bytes; null for etcd 3.5 and earlier, which do not report it.</maml:para>
+          <maml:para>- Details (String): Why the endpoint is unhealthy, or else its role and its version, such as leader, 3.6.8.</maml:para>
+          <maml:para>- DowngradeTarget (String): The target version of an enabled etcd downgrade, such as 3.5.0.</maml:para>
+          <maml:para>- Endpoint (String): The client URL, such as https://10.0.0.6:2379.</maml:para>
+          <maml:para>- Error (String): Why the endpoint is unhealthy; empty if it is healthy.</maml:para>
+          <maml:para>- From (String): The host that the check connected from, as user@host[:port]; null for the workstation.</maml:para>
+          <maml:para>- HasQuorum (Boolean): True if a linearizable read succeeded, even with an active alarm.</maml:para>
+          <maml:para>- Healthy (Boolean): Whether a linearizable read succeeded and no alarm is active.</maml:para>
+          <maml:para>- IsLeader (Boolean): Whether this member is the leader.</maml:para>
+          <maml:para>- IsLearner (Boolean): Whether this member is a learner.</maml:para>
+          <maml:para>- LeaderId (String): The leader's member ID in hex; null if there is no leader or the member did not respond.</maml:para>
+          <maml:para>- Member (EtcdMember): The member that the checked endpoint belongs to; null if the endpoint was not taken from a topology.</maml:para>
+          <maml:para>- MemberId (String): The member ID in lower-case hex without padding, as etcdctl prints it; null if the member did not respond.</maml:para>
+          <maml:para>- Passed (Boolean): Whether the endpoint is healthy.</maml:para>
+          <maml:para>- RaftAppliedIndex (UInt64): Raft applied index (etcd 3.4 and newer).</maml:para>
+          <maml:para>- RaftIndex (UInt64): The member's current Raft index.</maml:para>
+          <maml:para>- RaftTerm (UInt64): The member's current Raft term.</maml:para>
+          <maml:para>- Role (String): The member's role: leader, follower, or a learner with its progress, such as learner, index 90 of 120.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StatusError (String): The error with which etcd refused the status request, such as auth: user not found; empty if etcd did not refuse it.</maml:para>
+          <maml:para>- StorageVersion (String): The storage schema version, such as 3.6.0; null for etcd 3.5 and earlier, which do not report it.</maml:para>
+          <maml:para>- Took (TimeSpan): How long the health check's linearizable read took to succeed or fail.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, if the endpoint was taken from a topology.</maml:para>
+          <maml:para>- UncheckedMembers (String[]): The members of the topology that were not selected for the check.</maml:para>
+          <maml:para>- Version (String): The etcd version; null if the member did not respond.</maml:para>
+          <maml:para>- Warning (String): A warning that the endpoint's member ID and cluster ID belong to another cluster; empty if they match the topology or cannot be compared.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -28080,6 +28947,14 @@
         </dev:type>
         <maml:description>
           <maml:para>An etcd endpoint or a client file in a control plane's configuration, or a member that is missing from it. This type has no Member property, so piping it to another cmdlet selects the whole cluster.</maml:para>
+          <maml:para>- Endpoint (String): The configured URL, the client URL of the missing member, or the fields that name a client file.</maml:para>
+          <maml:para>- EndpointMember (EtcdMember): The member that the endpoint belongs to; null if it matches no member of the topology.</maml:para>
+          <maml:para>- HostName (String): The SSH target that was inspected; null for a file on the workstation.</maml:para>
+          <maml:para>- Passed (Boolean): Whether the state is Ok.</maml:para>
+          <maml:para>- Reason (String): The problem of a client file, or the URL that a wrong endpoint should have; otherwise null.</maml:para>
+          <maml:para>- Source (EtcdExternalSource): Where the endpoint is configured.</maml:para>
+          <maml:para>- State (EtcdExternalState): The result of comparing the endpoint with the topology.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -28662,6 +29537,20 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of one preflight check on one host.</maml:para>
+          <maml:para>- Check (EtcdHostCheckKind): The preflight check that produced this result.</maml:para>
+          <maml:para>- ErrorId (String): The ID of the error that the installation would fail with, as documented in about_EtcdHa_Errors; null if none.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- Finding (String): A description of what the check found.</maml:para>
+          <maml:para>- HostName (String): The SSH target (user@host) of the host that was checked.</maml:para>
+          <maml:para>- IsFixedByInstall (Boolean): Whether the installation fixes the problem, by replacing the files that differ from the desired state.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- Passed (Boolean): False for an error that the installation does not fix by itself.</maml:para>
+          <maml:para>- Remedy (String): The recommended action; empty if no action is needed.</maml:para>
+          <maml:para>- Severity (EtcdCheckSeverity): The severity of the finding.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Target (String): The checked path, DNS name, port (2379), or member and port (infra1:2380); empty if a host has one result.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
+          <maml:para>- Value (Object): The value that the preflight check measured or found, for use in scripts; null if there is none.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -29130,6 +30019,19 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of checking one file or directory on a host against the kubeadm guide's list.</maml:para>
+          <maml:para>- FailedMembers (EtcdFailedMember[]): The members for which this step of the guide or an earlier one in the pipeline failed.</maml:para>
+          <maml:para>- Findings (String[]): The problems with the file; empty if it passed.</maml:para>
+          <maml:para>- HostName (String): The SSH target of the host.</maml:para>
+          <maml:para>- IsExpected (Boolean): Whether the host should have this file, according to the kubeadm HA etcd guide.</maml:para>
+          <maml:para>- Member (EtcdMember): The member this result is about.</maml:para>
+          <maml:para>- Mode (String): The permissions of the checked file in octal, such as 0600; null if the file is missing.</maml:para>
+          <maml:para>- NotAfter (DateTimeOffset): The time at which the certificate expires, in UTC; null if the checked file is not a certificate.</maml:para>
+          <maml:para>- Owner (String): The owner and group of the checked file, such as root:root; null if the file is missing.</maml:para>
+          <maml:para>- Passed (Boolean): Whether the file passed all checks.</maml:para>
+          <maml:para>- Path (String): The path of the checked file or directory on the host.</maml:para>
+          <maml:para>- Sha256 (String): The SHA-256 hash of the checked file's content, in lower-case hex; null for a directory or a missing file.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder on the workstation.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -29607,6 +30509,20 @@
         </dev:type>
         <maml:description>
           <maml:para>The quorum guard's decision on an action, with the member counts behind it.</maml:para>
+          <maml:para>- Action (EtcdQuorumAction): The evaluated action.</maml:para>
+          <maml:para>- Healthy (Int32): The number of voting members that are healthy now.</maml:para>
+          <maml:para>- IsAllowed (Boolean): Whether the action may run now.</maml:para>
+          <maml:para>- KeepsQuorum (Boolean): Whether the cluster keeps its quorum if the action is carried out.</maml:para>
+          <maml:para>- Member (EtcdMember[]): The members that the action affects; empty for Add.</maml:para>
+          <maml:para>- Passed (Boolean): Whether the action is safe now.</maml:para>
+          <maml:para>- Quorum (Int32): The number of healthy voting members that the cluster needs during or after the action.</maml:para>
+          <maml:para>- Reason (EtcdQuorumReason): The reason for the verdict.</maml:para>
+          <maml:para>- Remaining (Int32): The number of voting members that are certain to stay healthy if the action is carried out.</maml:para>
+          <maml:para>- Remedy (String): What the operator should do; empty if the action is allowed.</maml:para>
+          <maml:para>- Text (String): One sentence that explains the verdict, with the member counts.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster.</maml:para>
+          <maml:para>- Verdict (EtcdQuorumVerdict): Whether the action may run now, later or not at all.</maml:para>
+          <maml:para>- Voters (Int32): The number of voting members in the cluster's member list.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -30549,6 +31465,34 @@
         </dev:type>
         <maml:description>
           <maml:para>A snapshot file and its contents. A value that could not be read because the file is damaged is null.</maml:para>
+          <maml:para>- Alarms (EtcdSnapshotAlarm[]): The alarms that were active when the snapshot was taken.</maml:para>
+          <maml:para>- Boot (EtcdSnapshotBoot): The result of starting a temporary etcd from the snapshot; null if this test was not run.</maml:para>
+          <maml:para>- ClusterUid (String): The cluster UID in the snapshot's key /etcdha/cluster-uid; null if the snapshot lacks that key.</maml:para>
+          <maml:para>- ClusterVersion (String): The cluster version, such as 3.5.0; null if the snapshot does not store it.</maml:para>
+          <maml:para>- CompactRevision (Int64): The revision up to which the history was compacted; null if the history was never compacted.</maml:para>
+          <maml:para>- Compression (EtcdCompression): The compression of the file.</maml:para>
+          <maml:para>- ConsistentIndex (UInt64): The index of the last Raft log entry that the snapshot includes.</maml:para>
+          <maml:para>- DataHash (UInt32): The hash of the snapshot's data.</maml:para>
+          <maml:para>- DatabaseSize (Int64): The size of the database in bytes.</maml:para>
+          <maml:para>- DatabaseSizeInUse (Int64): The number of database bytes in use.</maml:para>
+          <maml:para>- Entries (Int64): The number of database entries, including old revisions and etcd's internal entries.</maml:para>
+          <maml:para>- Findings (EtcdSnapshotFinding[]): The problems found in the snapshot file; empty if the file is exactly as etcd wrote it.</maml:para>
+          <maml:para>- HashCheck (EtcdSnapshotHashCheck): The result of comparing the snapshot's data hash with those of the running members.</maml:para>
+          <maml:para>- Integrity (EtcdSnapshotIntegrity): The result of the integrity check.</maml:para>
+          <maml:para>- IsAuthEnabled (Boolean): Whether etcd authentication was enabled when the snapshot was taken.</maml:para>
+          <maml:para>- IsSalvaged (Boolean): Whether Repair-EtcdDatabase wrote the snapshot.</maml:para>
+          <maml:para>- Keys (Int64): The number of keys.</maml:para>
+          <maml:para>- Leases (Int64): The number of etcd leases in the snapshot.</maml:para>
+          <maml:para>- Length (Int64): Size of the snapshot in bytes.</maml:para>
+          <maml:para>- Members (EtcdSnapshotMember[]): The members of the cluster when the snapshot was taken.</maml:para>
+          <maml:para>- Passed (Boolean): Whether the checksum is verified, and neither a comparison with the cluster nor a boot test has failed.</maml:para>
+          <maml:para>- Path (String): The absolute path of the file.</maml:para>
+          <maml:para>- RemovedMembers (String[]): The IDs of the members that were removed from the cluster before the snapshot was taken, in lower-case hex.</maml:para>
+          <maml:para>- Revision (Int64): The latest etcd revision in the snapshot.</maml:para>
+          <maml:para>- Sha256 (String): SHA-256 of the whole snapshot in lower-case hex, as sha256sum writes it.</maml:para>
+          <maml:para>- StatusHash (UInt32): The hash that etcdutl snapshot status reports for this snapshot.</maml:para>
+          <maml:para>- StorageVersion (String): The etcd storage version of the snapshot's data, such as 3.6.0; null for etcd 3.5 and earlier.</maml:para>
+          <maml:para>- Term (UInt64): The Raft term of the entry at ConsistentIndex; null for etcd 3.4, which does not store it.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -30558,6 +31502,14 @@
         </dev:type>
         <maml:description>
           <maml:para>The space that one resource type or one namespace uses in a snapshot. The sizes include keys and values, but not the unused space in the database's pages.</maml:para>
+          <maml:para>- GroupedBy (EtcdSnapshotGrouping): Whether Name is a resource type or a namespace.</maml:para>
+          <maml:para>- Keys (Int64): The number of keys that exist at the snapshot's revision.</maml:para>
+          <maml:para>- Name (String): A resource type such as pods or certificates.cert-manager.io, a namespace, or the prefix of other keys, such as /vault/.</maml:para>
+          <maml:para>- OldRevisions (Int64): The number of entries for overwritten values, deleted keys and deletions.</maml:para>
+          <maml:para>- OldSize (Int64): The size of the old revisions in bytes.</maml:para>
+          <maml:para>- Path (String): The absolute path of the snapshot file.</maml:para>
+          <maml:para>- Size (Int64): The size of these keys and their current values in bytes.</maml:para>
+          <maml:para>- TotalSize (Int64): The sum of Size and OldSize.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -31012,6 +31964,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -31393,6 +32356,24 @@
         </dev:type>
         <maml:description>
           <maml:para>One run of a cmdlet, as recorded in the journal of a host or of the workstation.</maml:para>
+          <maml:para>- Cluster (String): The names of the cluster's members.</maml:para>
+          <maml:para>- Command (String): The name of the cmdlet that was executed.</maml:para>
+          <maml:para>- EndedAt (DateTimeOffset): When the cmdlet finished; null if it has not finished.</maml:para>
+          <maml:para>- ExpiresAt (DateTimeOffset): When the cmdlet's lock on the host expires unless it is renewed; null if the cmdlet holds no lock.</maml:para>
+          <maml:para>- HostName (String): The host that has this journal; null for the workstation's journal, and for a run on several hosts.</maml:para>
+          <maml:para>- IsStepRunning (Boolean): Whether the cmdlet is running a script on the host.</maml:para>
+          <maml:para>- Journals (EtcdRunJournal[]): The run's entries in the journals of the workstation and of each host.</maml:para>
+          <maml:para>- LastHeartbeat (DateTimeOffset): When the cmdlet last renewed its lock on the host; null if it holds no lock.</maml:para>
+          <maml:para>- Member (EtcdMember): The member whose host has this journal; null for the journal of the workstation or of a control plane host, and for a run on several hosts.</maml:para>
+          <maml:para>- Owner (String): The user who started the cmdlet, as user@workstation.</maml:para>
+          <maml:para>- ProcessId (Int32): The ID of the PowerShell process that ran the cmdlet on the workstation.</maml:para>
+          <maml:para>- RunId (String): The ID of the run, which is the same on every host.</maml:para>
+          <maml:para>- StagingPath (String): The staging folder, which holds the workstation's journal; null if there is none.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the cmdlet started, according to the clock of the machine that has the journal.</maml:para>
+          <maml:para>- State (EtcdRunState): The state of the run.</maml:para>
+          <maml:para>- StepInFlight (EtcdRunJournalStep): The action that was in progress when the cmdlet failed or was interrupted; null if there is no such action.</maml:para>
+          <maml:para>- Steps (EtcdRunJournalStep[]): The steps that the cmdlet started, oldest first.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology of the cluster; null if unknown.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -31904,6 +32885,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -32390,6 +33382,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -33231,6 +34234,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -34187,6 +35201,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -34655,6 +35680,17 @@
         </dev:type>
         <maml:description>
           <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+          <maml:para>- Command (String): The cmdlet that ran.</maml:para>
+          <maml:para>- Details (Object[]): The result objects that the command produced, in order.</maml:para>
+          <maml:para>- Duration (TimeSpan): How long the command took, without the time spent waiting at the confirmation prompt.</maml:para>
+          <maml:para>- Errors (EtcdOperationError[]): Every error that the command reported.</maml:para>
+          <maml:para>- Outcome (EtcdRunOutcome): The outcome of the command.</maml:para>
+          <maml:para>- Phases (EtcdPhase[]): The phases of the command's plan, in order.</maml:para>
+          <maml:para>- Quorum (EtcdQuorum): The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</maml:para>
+          <maml:para>- RunId (String): Identifies this run in the journals (Get-EtcdRunJournal).</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- StartedAt (DateTimeOffset): When the command started, in UTC.</maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology, including any changes that the command made to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>

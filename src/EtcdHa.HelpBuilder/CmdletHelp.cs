@@ -82,7 +82,11 @@ internal sealed class CmdletHelp
             .Select(p => Describe(p.Type)).DistinctBy(t => t.Name),
     ];
 
-    public IReadOnlyList<TypeText> Outputs => [.. _cmdlet.OutputType.Select(output => Describe(output.Type)).DistinctBy(t => t.Name)];
+    public IReadOnlyList<TypeText> Outputs =>
+    [
+        .. _cmdlet.OutputType.Select(output => output.Type).Distinct()
+            .Select(type => Describe(type) with { Properties = OutputProperty.AllOf(type, _comments) }),
+    ];
 
     private bool IsAlwaysRequired(string name)
         => _cmdlet.ParameterSets.All(set => set.Parameters.Any(parameter => parameter.Name == name && parameter.IsMandatory));
@@ -155,7 +159,10 @@ internal sealed class CmdletHelp
 
     internal sealed record Link(string Text, string Address);
 
-    internal sealed record TypeText(string Name, string Description);
+    internal sealed record TypeText(string Name, string Description)
+    {
+        public IReadOnlyList<OutputProperty> Properties { get; init; } = [];
+    }
 
     internal sealed record Parameter(
         string Name,

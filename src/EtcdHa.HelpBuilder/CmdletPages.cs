@@ -90,7 +90,8 @@ internal sealed partial class CmdletPages(IReadOnlyList<CmdletHelp> cmdlets, Doc
         IEnumerable<string> Example(CmdletHelp.Example example) =>
             [$"### {DocPage.Escape(example.Title)}", $"```powershell\n{example.Code}\n```", .. example.Explanation.Select(Prose)];
 
-        string TypeItem(CmdletHelp.TypeText type) => $"`{type.Name}`{(type.Description.Length > 0 ? ": " : "")}{Prose(type.Description)}";
+        string TypeItem(CmdletHelp.TypeText type) => $"`{type.Name}`{(type.Description.Length > 0 ? ": " : "")}{Prose(type.Description)}"
+            + string.Concat(type.Properties.Select(p => $"\n  - `{p.Name}` ({p.Type}): {Prose(p.Description)}"));
 
         string LinkItem(CmdletHelp.Link link)
         {

@@ -94,7 +94,7 @@ internal static class MamlWriter
     private static XElement TypeElement(string name, CmdletHelp.TypeText type) => new(
         Command + name,
         new XElement(Dev + "type", new XElement(Maml + "name", type.Name), new XElement(Maml + "uri")),
-        Description([type.Description]));
+        Description([type.Description, .. type.Properties.Select(p => $"- {p.Name} ({p.Type}): {p.Description}")]));
 
     private static XElement Example(CmdletHelp.Example example, int index) => new(
         Command + "example",

@@ -72,6 +72,23 @@ public sealed partial class HelpTests : IDisposable
     });
 
     [Fact]
+    public void Every_property_of_an_output_is_documented() => Assert.All(Cmdlets(), cmdlet =>
+    {
+        string[] documented =
+        [
+            .. Items(Property(Help(cmdlet.Name), "returnValues"), "returnValue").SelectMany(o => Paragraphs(Property(o, "description"))),
+        ];
+        Assert.All(
+            cmdlet.OutputType.Select(output => output.Type).Where(type => type.Namespace == "EtcdHa").SelectMany(t => t.GetProperties()),
+            property => Assert.Matches($@"(?m)^- {property.Name} \([\w\[\]]+\): \w.*\.$", string.Join('\n', documented)));
+    });
+
+    [Fact]
+    public void A_page_lists_a_property_with_its_type_and_its_first_sentence() => Assert.Contains(
+        "  - `Journals` (EtcdRunJournal[]): The run's entries in the journals of the workstation and of each host.",
+        File.ReadAllLines(Path.Combine(BuiltModule.Root, "docs", "cmdlets", "Get-EtcdRunJournal.md")));
+
+    [Fact]
     public void Every_example_parses_and_uses_parameters_that_exist()
     {
         Dictionary<string, CmdletInfo> cmdlets = Cmdlets().ToDictionary(c => c.Name, StringComparer.OrdinalIgnoreCase);

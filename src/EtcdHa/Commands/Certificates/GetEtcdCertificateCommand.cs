@@ -16,6 +16,7 @@ namespace EtcdHa.Commands;
 /// certificates in the staging folder and on the etcd hosts, and those that the API servers use to connect to etcd. On an etcd host, the
 /// cmdlet reads the certificate paths from etcd's configuration. If etcd is not configured there, the cmdlet uses kubeadm's default
 /// paths.</para>
+/// <para>Three healthy members have more than 30 copies. To list only those that need attention, add -Within 30d.</para>
 /// <para>The cmdlet also checks the certificates that each member presents on its client port and peer port. If the workstation cannot
 /// reach these ports, the cmdlet connects through SSH.</para>
 /// <para>The cmdlet looks for API servers on the control plane hosts that the topology lists. If the topology lists no control plane host,
@@ -65,8 +66,9 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
     public TimeSpan? Within { get; set; }
 
     /// <summary>
-    /// Returns one Boolean instead of the list of certificates. The result is $true if every host was inspected, no certificate has a
-    /// problem, and no certificate expires within the -Within period (30 days by default).
+    /// Returns $true if all is well, and $false if a certificate needs attention, instead of the list of certificates. All is well if
+    /// every host was inspected, no certificate has a problem, and no certificate expires within the -Within period (30 days by default).
+    /// $true therefore means that the same command with -Within, and without -Quiet, lists nothing.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = QuietSet)]
     public SwitchParameter Quiet { get; set; }
