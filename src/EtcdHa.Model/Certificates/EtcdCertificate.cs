@@ -12,6 +12,9 @@ public record EtcdCertificate : ICompactJson
     /// <summary>The absolute path of the certificate file on the workstation.</summary>
     public required string Path { get; init; }
 
+    /// <summary>The certificates directory that <see cref="Name"/> is relative to, such as <c>/staging/pki</c>.</summary>
+    public string Folder => Name.Split('/').Aggregate(Path, (path, _) => System.IO.Path.GetDirectoryName(path) ?? "");
+
     /// <summary>The absolute path of the key file on the workstation; null if there is no key file.</summary>
     public string? KeyPath { get; init; }
 

@@ -69,6 +69,11 @@ public sealed record EtcdEndpointHealth : ICompactJson, IEtcdTestResult
         _ => null,
     };
 
+    /// <summary>Why the endpoint is unhealthy, or else its role and its version, such as <c>leader, 3.6.8</c>.</summary>
+    public string Details => Error.Length > 0
+        ? Error
+        : string.Join(", ", new[] { IsLearner == true ? "learner" : Role, Version }.Where(part => part?.Length > 0));
+
     /// <summary>The leader's member ID in hex; null if there is no leader or the member did not respond.</summary>
     public string? LeaderId { get; init; }
 

@@ -28,7 +28,8 @@ internal static class PreflightSummary
 
     public static Message Describe(EtcdHostCheck row) => Describe([row], 0);
 
-    // PowerShell prints at least one line for each row. The first row about a fault has its text, and the last one has its remedy.
+    // PowerShell prints at least one line for each row. The first row about a fault has its text and the mark that the verdict
+    // counts, and the last one has its remedy.
     private static Message Describe(EtcdHostCheck[] same, int index)
     {
         EtcdHostCheck row = same[index];
@@ -40,18 +41,17 @@ internal static class PreflightSummary
             _ => ("[ok]", null),
         };
         string finding = TerminalText.Line(row.Finding, TerminalText.MaxSentence).TrimEnd('.');
-        Message text = (row.Check, index) switch
-        {
-            (EtcdHostCheckKind.Summary, _) => $"{row.Member}: {finding}.",
 
-            // A closed port is the fault of the host that cannot be reached.
-            (EtcdHostCheckKind.Reachability, 0) => $"{finding}. Tested from {row.Member}. [{row.Check}]",
-            (EtcdHostCheckKind.Reachability, _) => $"{row.Target}: the same from {row.Member}. [{row.Check}]",
-            (_, 0) => $"{row.Member}: {finding}. [{row.Check}]",
-            _ => $"{row.Member}: the same as on {same[0].Member}. [{row.Check}]",
+        // A closed port is the fault of the host that cannot be reached.
+        string subject = row.Check switch
+        {
+            EtcdHostCheckKind.Summary => $"{row.Member}",
+            EtcdHostCheckKind.Reachability => $"{row.Check} from {row.Member}",
+            _ => $"{row.Check} on {row.Member}",
         };
+        Message text = $"{subject}: {(index == 0 ? finding : "the same")}.";
         IEnumerable<Message> remedies = index == same.Length - 1 && IsFault(row) ? same.Select(one => one.Advice).Distinct() : [];
-        return Message.Join(remedies.Where(remedy => !remedy.IsEmpty).Prepend(text.In(color))).Labeled(mark, 5);
+        return Message.Join(remedies.Where(remedy => !remedy.IsEmpty).Prepend(text.In(color))).Labeled(index == 0 ? mark : "", 5);
     }
 
     private static bool IsFault(EtcdHostCheck row) => row.Severity >= EtcdCheckSeverity.Warning;

@@ -36,8 +36,12 @@ public static class Display
     /// <summary>Formats a date and time in UTC, such as <c>2026-11-26 10:42:27Z</c>. Returns an empty string for null.</summary>
     public static string Moment(DateTimeOffset? time) => time?.UtcDateTime.ToString("u", CultureInfo.InvariantCulture) ?? "";
 
-    /// <summary>Formats a duration as in a kubeadm configuration, such as <c>8760h</c>.</summary>
-    public static string Duration(TimeSpan time) => GoDuration.Format(time);
+    /// <summary>Like <see cref="Moment"/>, but without the seconds.</summary>
+    public static string Minute(DateTimeOffset? time)
+        => time?.UtcDateTime.ToString("yyyy-MM-dd HH:mmZ", CultureInfo.InvariantCulture) ?? "";
+
+    /// <summary>Formats a duration as in a kubeadm configuration, such as <c>8760h</c>. Returns an empty string for null.</summary>
+    public static string Duration(TimeSpan? time) => time is { } known ? GoDuration.Format(known) : "";
 
     /// <summary>Returns the number of items in a collection, for display in a table.</summary>
     public static int Count(ICollection items) => items.Count;
@@ -47,10 +51,6 @@ public static class Display
 
     /// <summary>Formats a member's role. A learner's progress is omitted, because it would make the column too wide.</summary>
     public static string Role(EtcdEndpointHealth health) => health.IsLearner == true ? "learner" : health.Role ?? "";
-
-    /// <summary>Returns why an endpoint is unhealthy, or else its role and its version.</summary>
-    public static string ErrorOrRole(EtcdEndpointHealth health)
-        => health.Error is { Length: > 0 } error ? error : Joined(new[] { Role(health), health.Version }.Where(part => part?.Length > 0));
 
     /// <summary>A measured value with at most three decimal places.</summary>
     public static string Measured(EtcdMeasurement row) => row.Value.ToString("0.###", CultureInfo.InvariantCulture);
@@ -175,23 +175,17 @@ public static class Display
     public static string Group(EtcdSnapshotUsage usage) => $"{usage.GroupedBy} ({usage.Path})";
 
     /// <summary>Returns the group heading of a certificate: its certificates directory, such as <c>/staging/pki</c>.</summary>
-    public static string Group(EtcdCertificate certificate)
-    {
-        string? folder = certificate.Path;
-        for (int levels = certificate.Name.Split('/').Length; levels > 0; levels--)
-        {
-            folder = Path.GetDirectoryName(folder);
-        }
+    public static string Group(EtcdCertificate certificate) => certificate.Folder;
 
-        return folder ?? "";
-    }
+    /// <summary>Returns the group heading of a backup schedule.</summary>
+    public static string Group(EtcdBackupSchedule schedule) => $"{schedule.Topology}";
 
     /// <summary>
     /// Wraps the last cell of a table at spaces. PowerShell does that only in a few languages, and breaks words in all others, such as the
     /// invariant culture of a server without a locale.
     /// </summary>
     /// <param name="text">The text of the cell.</param>
-    /// <param name="column">The room that the other columns usually need, in characters.</param>
+    /// <param name="column">The room that the other columns need, in characters.</param>
     /// <param name="host">The host that shows the table.</param>
     public static string LastCell(string? text, int column, PSHost host)
     {

@@ -10,7 +10,21 @@
   <xsl:template match="/Views">
     <Configuration>
       <ViewDefinitions>
-        <xsl:apply-templates />
+        <!-- In a script, the view of the first result stays in use, and PowerShell shows the types that it does not cover as lists. -->
+        <View>
+          <Name>EtcdHa</Name>
+          <ViewSelectedBy>
+            <xsl:for-each select="List | Text"><xsl:call-template name="type" /></xsl:for-each>
+          </ViewSelectedBy>
+          <CustomControl>
+            <CustomEntries>
+              <xsl:apply-templates select="List | Text" />
+              <!-- PowerShell requires a default entry. -->
+              <CustomEntry><CustomItem><NewLine /></CustomItem></CustomEntry>
+            </CustomEntries>
+          </CustomControl>
+        </View>
+        <xsl:apply-templates select="Table" />
       </ViewDefinitions>
     </Configuration>
   </xsl:template>
@@ -37,7 +51,7 @@
         </TableHeaders>
         <TableRowEntries>
           <TableRowEntry>
-            <xsl:if test="@Wrap"><Wrap /></xsl:if>
+            <xsl:if test="Column/@Width"><Wrap /></xsl:if>
             <TableColumnItems>
               <xsl:for-each select="Column">
                 <TableColumnItem><xsl:call-template name="value" /></TableColumnItem>
@@ -57,46 +71,40 @@
         <xsl:if test="position() = 1"><xsl:value-of select="string-length(@Label | self::*[not(@Label)])" /></xsl:if>
       </xsl:for-each>
     </xsl:variable>
-    <View>
-      <xsl:call-template name="head" />
-      <CustomControl>
-        <CustomEntries>
-          <CustomEntry>
-            <CustomItem>
-              <xsl:for-each select="Column">
-                <xsl:variable name="label"><xsl:call-template name="label" /></xsl:variable>
-                <ExpressionBinding>
-                  <xsl:if test="@Optional">
-                    <ItemSelectionCondition><ScriptBlock>$_.<xsl:value-of select="." /></ScriptBlock></ItemSelectionCondition>
-                  </xsl:if>
-                  <ScriptBlock>$_</ScriptBlock>
-                  <CustomControl>
-                    <CustomEntries>
-                      <CustomEntry>
-                        <CustomItem>
-                          <Frame>
-                            <FirstLineHanging><xsl:value-of select="$width + 3" /></FirstLineHanging>
-                            <CustomItem>
-                              <ExpressionBinding>
-                                <ScriptBlock>
-                                  '<xsl:value-of select="$label" />'.PadRight(<xsl:value-of select="$width" />) + ' : '
-                                </ScriptBlock>
-                              </ExpressionBinding>
-                              <ExpressionBinding><xsl:call-template name="value" /></ExpressionBinding>
-                              <NewLine />
-                            </CustomItem>
-                          </Frame>
-                        </CustomItem>
-                      </CustomEntry>
-                    </CustomEntries>
-                  </CustomControl>
-                </ExpressionBinding>
-              </xsl:for-each>
-            </CustomItem>
-          </CustomEntry>
-        </CustomEntries>
-      </CustomControl>
-    </View>
+    <CustomEntry>
+      <EntrySelectedBy><xsl:call-template name="type" /></EntrySelectedBy>
+      <CustomItem>
+        <xsl:for-each select="Column">
+          <xsl:variable name="label"><xsl:call-template name="label" /></xsl:variable>
+          <ExpressionBinding>
+            <xsl:if test="@Optional">
+              <ItemSelectionCondition><ScriptBlock>$_.<xsl:value-of select="." /></ScriptBlock></ItemSelectionCondition>
+            </xsl:if>
+            <ScriptBlock>$_</ScriptBlock>
+            <CustomControl>
+              <CustomEntries>
+                <CustomEntry>
+                  <CustomItem>
+                    <Frame>
+                      <FirstLineHanging><xsl:value-of select="$width + 3" /></FirstLineHanging>
+                      <CustomItem>
+                        <ExpressionBinding>
+                          <ScriptBlock>
+                            '<xsl:value-of select="$label" />'.PadRight(<xsl:value-of select="$width" />) + ' : '
+                          </ScriptBlock>
+                        </ExpressionBinding>
+                        <ExpressionBinding><xsl:call-template name="value" /></ExpressionBinding>
+                        <NewLine />
+                      </CustomItem>
+                    </Frame>
+                  </CustomItem>
+                </CustomEntry>
+              </CustomEntries>
+            </CustomControl>
+          </ExpressionBinding>
+        </xsl:for-each>
+      </CustomItem>
+    </CustomEntry>
   </xsl:template>
 
   <xsl:template match="Text">
@@ -104,51 +112,39 @@
       <xsl:value-of select="@Color" />
       <xsl:if test="not(@Color)">Color</xsl:if>
     </xsl:variable>
-    <View>
-      <xsl:call-template name="head" />
-      <CustomControl>
-        <CustomEntries>
-          <CustomEntry>
-            <CustomItem>
-              <ExpressionBinding>
-                <ScriptBlock><xsl:value-of select="." /></ScriptBlock>
-                <EnumerateCollection />
-                <CustomControl>
-                  <CustomEntries>
-                    <CustomEntry>
-                      <CustomItem>
-                        <ExpressionBinding>
-                          <ScriptBlock>$c = <xsl:value-of select="concat($call, $color, $with)" />(,$_)); if ($c) { $PSStyle.Foreground.$c + "$_" + $PSStyle.Reset } else { "$_" }</ScriptBlock>
-                        </ExpressionBinding>
-                        <NewLine />
-                      </CustomItem>
-                    </CustomEntry>
-                  </CustomEntries>
-                </CustomControl>
-              </ExpressionBinding>
-            </CustomItem>
-          </CustomEntry>
-        </CustomEntries>
-      </CustomControl>
-    </View>
+    <CustomEntry>
+      <EntrySelectedBy><xsl:call-template name="type" /></EntrySelectedBy>
+      <CustomItem>
+        <ExpressionBinding>
+          <ScriptBlock><xsl:value-of select="." /></ScriptBlock>
+          <EnumerateCollection />
+          <CustomControl>
+            <CustomEntries>
+              <CustomEntry>
+                <CustomItem>
+                  <ExpressionBinding>
+                    <ScriptBlock>$c = <xsl:value-of select="concat($call, $color, $with)" />(,$_)); if ($c) { $PSStyle.Foreground.$c + "$_" + $PSStyle.Reset } else { "$_" }</ScriptBlock>
+                  </ExpressionBinding>
+                  <NewLine />
+                </CustomItem>
+              </CustomEntry>
+            </CustomEntries>
+          </CustomControl>
+        </ExpressionBinding>
+      </CustomItem>
+    </CustomEntry>
   </xsl:template>
 
   <!-- Like Text, but without an empty line after each object, so that several objects read as one report. -->
   <xsl:template match="Text[@Compact]">
-    <View>
-      <xsl:call-template name="head" />
-      <CustomControl>
-        <CustomEntries>
-          <CustomEntry>
-            <CustomItem>
-              <ExpressionBinding>
-                <ScriptBlock>@(foreach ($line in $(<xsl:value-of select="." />)) { $c = <xsl:value-of select="concat($call, @Color, $with)" />(,$line)); $c ? $PSStyle.Foreground.$c + "$line" + $PSStyle.Reset : "$line" }) -join "`n"</ScriptBlock>
-              </ExpressionBinding>
-            </CustomItem>
-          </CustomEntry>
-        </CustomEntries>
-      </CustomControl>
-    </View>
+    <CustomEntry>
+      <EntrySelectedBy><xsl:call-template name="type" /></EntrySelectedBy>
+      <CustomItem>
+        <ExpressionBinding>
+          <ScriptBlock>@(foreach ($line in $(<xsl:value-of select="." />)) { $c = <xsl:value-of select="concat($call, @Color, $with)" />(,$line)); $c ? $PSStyle.Foreground.$c + "$line" + $PSStyle.Reset : "$line" }) -join "`n"</ScriptBlock>
+        </ExpressionBinding>
+      </CustomItem>
+    </CustomEntry>
   </xsl:template>
 
   <xsl:template name="label">
@@ -162,7 +158,11 @@
         <xsl:otherwise>EtcdHa.<xsl:value-of select="@Type" /></xsl:otherwise>
       </xsl:choose>
     </Name>
-    <ViewSelectedBy><TypeName>EtcdHa.<xsl:value-of select="@Type" /></TypeName></ViewSelectedBy>
+    <ViewSelectedBy><xsl:call-template name="type" /></ViewSelectedBy>
+  </xsl:template>
+
+  <xsl:template name="type">
+    <TypeName>EtcdHa.<xsl:value-of select="@Type" /></TypeName>
   </xsl:template>
 
   <xsl:template name="value">
@@ -182,8 +182,9 @@
       <xsl:when test="@Tone">
         <ScriptBlock>$t = <xsl:value-of select="concat($call, 'Tone', $with, '(,$_.', ., '))')" />; if ($t) { $PSStyle.Formatting.$t + <xsl:value-of select="$text" /> + $PSStyle.Reset } else { <xsl:value-of select="$text" /> }</ScriptBlock>
       </xsl:when>
-      <xsl:when test="@WrapsAfter">
-        <ScriptBlock><xsl:value-of select="concat($call, 'LastCell', $with, '([string]', $text, ', ', @WrapsAfter, ', $Host))')" /></ScriptBlock>
+      <xsl:when test="@Prose">
+        <xsl:variable name="start" select="sum(../Column/@Width) + count(../Column/@Width)" />
+        <ScriptBlock><xsl:value-of select="concat($call, 'LastCell', $with, '([string]', $text, ', ', $start, ', $Host))')" /></ScriptBlock>
       </xsl:when>
       <xsl:when test="@LocalPath">
         <ScriptBlock><xsl:value-of select="concat($call, 'RelativePath', $with, '([string]', $text, ', $PWD.ProviderPath))')" /></ScriptBlock>

@@ -68,7 +68,9 @@ public sealed class OutputTypeTests : IDisposable
         int lastColumn = lines[rule].TrimEnd().LastIndexOf(' ') + 1;
         string[] headers = [.. table.Elements("Column").Select(column => column.Attribute("Label")?.Value ?? column.Value)];
 
-        // Only the last column can wrap or be truncated, and it must then be wide enough to read.
+        // Only the columns at the end that have no fixed width can wrap or be truncated, and they must then be wide enough to read.
+        int[] widths = [.. table.Elements("Column").SkipLast(1).Attributes("Width").Select(width => (int)width)];
+        lastColumn = widths.Length > 0 ? widths.Sum() + widths.Length : lastColumn;
         bool isShortened = lines.Length > rule + 2 || lines[rule + 1].EndsWith('…');
         string shown = $"{type.Name}\n{string.Join('\n', lines)}";
         Assert.True(headers.SequenceEqual(lines[rule - 1].Split(' ', StringSplitOptions.RemoveEmptyEntries)), shown);

@@ -64,6 +64,7 @@ internal static class SampleOutput
             _ when type == typeof(string) => Text(property),
             _ when type == typeof(object) => Of(typeof(EtcdStaticPod)),
             _ when type == typeof(bool) => true,
+            _ when property.Name == nameof(EtcdMemberStatus.Lag) => 1234567UL,
             _ when type == typeof(int) => 365,
             _ when type == typeof(double) => 12.345,
             _ when type == typeof(TimeSpan) => TimeSpan.FromSeconds(72.34),
@@ -78,6 +79,7 @@ internal static class SampleOutput
     {
         "Name" when property.DeclaringType!.Name.Contains("Certificate", StringComparison.Ordinal) => "etcd/healthcheck-client",
         "Name" or "Peer" or "Member" or "Cluster" => Member.Name,
+        "HostName" when property.DeclaringType == typeof(EtcdSshHostKey) => "192.168.100.101",
         "HostName" or "Owner" => "ubuntu@192.168.100.101",
         "Target" => "/etc/kubernetes/pki/etcd/healthcheck-client.key",
         "Image" => "registry.k8s.io/etcd:3.6.14-0",

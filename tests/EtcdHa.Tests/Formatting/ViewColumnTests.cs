@@ -21,10 +21,16 @@ public sealed class ViewColumnTests
         Assert.Empty(unknown);
     }
 
-    // With the names of their properties, Health and CertExpiry would not fit 80 columns. Details combines several properties.
     [Fact]
-    public void Only_three_columns_are_labelled_with_another_name_than_their_property() => Assert.Equal(
-        ["Health", "CertExpiry", "Details"],
+    public void Every_group_heading_names_a_property_of_its_type() => Assert.All(
+        XDocument.Load(Path.Combine(Folder, "Views.xml")).Descendants("Table").Attributes("Group"),
+        group => Assert.NotNull(
+            typeof(EtcdTopology).Assembly.GetType("EtcdHa." + group.Parent!.Attribute("Type")!.Value)!.GetProperty(group.Value)));
+
+    // With the name of its property, CertExpiry would not fit 80 columns.
+    [Fact]
+    public void Only_one_column_is_labelled_with_another_name_than_its_property() => Assert.Equal(
+        ["CertExpiry"],
         XDocument.Load(Path.Combine(Folder, "Views.xml")).Descendants("Column").Attributes("Label").Select(label => label.Value));
 
     // Member stays singular, because it binds to -Member of the next cmdlet.

@@ -220,7 +220,7 @@ public sealed class ViewTests : IDisposable
             Remedy = "End that process.",
         };
         string shown = Show(check);
-        Assert.Matches(@"\[x\] +infra1: the client port 2379 is held by nc\. \[Port\]\s*\n +End that process\.", shown);
+        Assert.Matches(@"\[x\] +Port on infra1: the client port 2379 is held by nc\.\s*\n +End that process\.", shown);
         Assert.Equal(check.Finding, EtcdHa.Formatting.Display.FindingAndRemedy(check with { Severity = EtcdCheckSeverity.Information }));
     }
 
@@ -330,6 +330,41 @@ public sealed class ViewTests : IDisposable
         string shown = Show(Certificate("etcd/server", Path.Combine(Path.GetTempPath(), "infra1", "pki", "etcd", "server.crt")));
         Assert.Matches(@"Folder: .*infra1.pki", shown);
         Assert.Matches(@"etcd/server +2027-11-23 +Created +infra1, 10\.0\.0\.7", shown);
+    }
+
+    [Fact]
+    public void A_certificate_is_shown_with_its_expiry_date()
+        => Assert.Contains("2026-12-18", Show(SampleOutput.Of(typeof(EtcdCertificateStatus))), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_backup_schedule_is_shown_with_its_interval_and_its_next_backup()
+    {
+        DateTimeOffset last = new(2027, 1, 9, 12, 0, 0, TimeSpan.Zero);
+        EtcdBackupScheduleHost host =
+            new(Member, EtcdBackupScheduleState.Ok, "") { Interval = TimeSpan.FromHours(6), LastBackup = last, NextRun = last.AddHours(6) };
+
+        string shown = Show(new EtcdBackupSchedule { Topology = Topology, Time = last, Hosts = [host] });
+
+        Assert.Matches("Ok +6h +2027-01-09 12:00Z +2027-01-09 18:00Z", shown);
+    }
+
+    [Fact]
+    public void The_sum_of_a_preflight_counts_its_marked_lines_and_each_line_names_its_check()
+    {
+        EtcdHostCheck check = new()
+        {
+            Topology = Topology,
+            Member = Member,
+            HostName = "h",
+            Check = EtcdHostCheckKind.KubeletVersion,
+            Severity = EtcdCheckSeverity.Warning,
+            Finding = "v1.33.4, but the topology specifies v1.36.3",
+        };
+
+        string shown = Show(PreflightSummary.Of([check, check with { Member = new("infra2", "10.0.0.8") }]));
+
+        Assert.Equal(1, Regex.Count(shown, @"\[!\]"));
+        Wording.Mentions(shown, "KubeletVersion on infra1: v1.33.4", "KubeletVersion on infra2", "1 warning.");
     }
 
     internal static EtcdCertificate Certificate(string name, string path) => new()
