@@ -13,6 +13,8 @@ internal sealed partial class XmlComments
 
     public static XmlComments Load(params string[] files) => new(files
         .SelectMany(file => XDocument.Load(file, LoadOptions.PreserveWhitespace).Descendants("member"))
+        // Each assembly that has a generated regular expression repeats the generator's own types.
+        .DistinctBy(member => member.Attribute("name")!.Value)
         .ToDictionary(member => member.Attribute("name")!.Value, StringComparer.Ordinal));
 
     public XElement? Of(Type type) => _members.GetValueOrDefault("T:" + type.FullName);

@@ -24,12 +24,11 @@ public class DurationTransformationAttribute : ArgumentTransformationAttribute
             return inputData;
         }
 
-        // PowerShell parses an unquoted 10s as a number, because the suffix s means Int16. ConvertTo<string> recovers the text that the
-        // user typed, including the suffix.
-        string text = LanguagePrimitives.ConvertTo<string>(inputData).Trim();
+        // For a number that was typed as an argument, such as 1KB, ConvertTo<string> recovers the typed text.
+        string text = NumberText.WithUnit(value) ?? LanguagePrimitives.ConvertTo<string>(inputData).Trim();
         try
         {
-            return Parse(text, isNumeric: value is ValueType);
+            return Parse(text);
         }
         catch (OverflowException e)
         {
@@ -37,28 +36,27 @@ public class DurationTransformationAttribute : ArgumentTransformationAttribute
         }
     }
 
-    private TimeSpan Parse(string text, bool isNumeric)
+    private TimeSpan Parse(string text)
     {
-        if (GoDuration.TryParse(text, out TimeSpan duration))
+        if (IsNumber(text, out double seconds))
+        {
+            // Zero needs no unit, as in Go.
+            return BareIsSeconds || seconds == 0
+                ? TimeSpan.FromSeconds(seconds)
+                : throw new ArgumentTransformationMetadataException($"'{text}' has no unit. {Forms}");
+        }
+
+        // M is not lowered, because it may mean months.
+        string lower = text.Replace('D', 'd').Replace('H', 'h').Replace('S', 's');
+        if (GoDuration.TryParse(lower, out TimeSpan duration))
         {
             return duration;
         }
 
-        if (text.IndexOf('d', StringComparison.OrdinalIgnoreCase) is > 0 and var end
-            && long.TryParse(text[..end], NumberStyles.None, CultureInfo.InvariantCulture, out long days)
-            && (end == text.Length - 1 || GoDuration.TryParse(text[(end + 1)..], out duration)))
+        if (lower.Split('d') is [var count, var rest] && IsNumber(count, out double days)
+            && (rest.Length == 0 || GoDuration.TryParse(rest, out duration)))
         {
-            return TimeSpan.FromDays(days) + duration;
-        }
-
-        if (BareIsSeconds && IsNumber(text))
-        {
-            return TimeSpan.FromSeconds(double.Parse(text, CultureInfo.InvariantCulture));
-        }
-
-        if (isNumeric || IsNumber(text))
-        {
-            throw new ArgumentTransformationMetadataException($"'{text}' has no unit. {Forms}");
+            return TimeSpan.FromDays(days) + (double.IsNegative(days) ? -duration : duration);
         }
 
         return TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time) && time >= TimeSpan.Zero
@@ -68,6 +66,7 @@ public class DurationTransformationAttribute : ArgumentTransformationAttribute
 
     private const string Forms = "Write a duration such as 8760h, 365d, 1h30m or 365.00:00:00 (days.hours:minutes:seconds).";
 
-    private static bool IsNumber(string text)
-        => text.Length > 0 && text.All(c => char.IsAsciiDigit(c) || c == '.') && text.Count(c => c == '.') <= 1;
+    private static bool IsNumber(string text, out double number)
+        => double.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out number)
+            && double.IsFinite(number);
 }

@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Globalization;
 using EtcdHa.Core.Configuration.Yaml;
 
 namespace EtcdHa.Completion;
@@ -16,7 +15,7 @@ public sealed class EtcdArgumentTransformationAttribute : ArgumentTransformation
     {
         null => null,
         IEnumerable list and not (string or IDictionary) => list.Cast<object?>().SelectMany(Arguments).ToArray(),
-        var single => Arguments(single).ToArray(),
+        _ => Arguments(inputData).ToArray(),
     };
 
     private static IEnumerable<object?> Arguments(object? item) => item.Unwrapped() switch
@@ -38,6 +37,6 @@ public sealed class EtcdArgumentTransformationAttribute : ArgumentTransformation
         IEnumerable and not string
             => throw new ArgumentTransformationMetadataException(
                 "The value of an etcd argument cannot be a list. To pass several values, specify the argument once for each value."),
-        var other => Convert.ToString(other, CultureInfo.InvariantCulture) ?? "",
+        var other => NumberText.Of(other),
     };
 }

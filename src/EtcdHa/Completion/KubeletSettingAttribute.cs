@@ -1,5 +1,5 @@
 using System.Collections;
-using System.Globalization;
+using System.Numerics;
 using System.Text.Json.Nodes;
 using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.Kubelet;
@@ -41,8 +41,9 @@ public sealed class KubeletSettingAttribute : ArgumentTransformationAttribute
         TimeSpan time => GoDuration.Format(time),
         string text => text,
         IEnumerable list => new JsonArray([.. list.Cast<object?>().Select(Node)]),
-        IConvertible number and not (char or Enum or DateTime) => JsonNode.Parse(number.ToString(CultureInfo.InvariantCulture)),
-        var other => Convert.ToString(other, CultureInfo.InvariantCulture),
+        _ when NumberText.WithUnit(value) is { } duration => duration,
+        BigInteger or (IConvertible and not (char or Enum or DateTime)) => JsonNode.Parse(NumberText.Of(value)),
+        var other => NumberText.Of(other),
     };
 
     private static JsonObject Fields(IEnumerable<KeyValuePair<string, JsonNode?>> fields)

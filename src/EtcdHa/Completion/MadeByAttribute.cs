@@ -26,7 +26,7 @@ public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribu
 
         CmdletAttribute name = cmdlet.GetCustomAttribute<CmdletAttribute>()!;
         using PowerShell shell = PowerShell.Create(RunspaceMode.CurrentRunspace);
-        shell.AddCommand(new CmdletInfo($"{name.VerbName}-{name.NounName}", cmdlet)).AddParameters(parameters);
+        shell.AddCommand(new CmdletInfo($"{name.VerbName}-{name.NounName}", cmdlet)).AddParameters(NumberText.InValues(parameters));
         try
         {
             PSObject[] made = [.. input is null ? shell.Invoke() : shell.Invoke(new[] { input })];

@@ -65,7 +65,7 @@ public sealed class ParameterTests : IDisposable
     [InlineData("'30'")]
     [InlineData("1.5")]
     [InlineData("(365)")]
-    [InlineData("([short] 10)")]
+    [InlineData("([long] 10)")]
     public void A_duration_without_a_unit_is_refused_because_PowerShell_would_count_ticks(string argument) =>
         Wording.Approve(Refusal($"Test-Parameter -Duration {argument}"));
 

@@ -50,8 +50,8 @@ public sealed class GetEtcdLogCommand : ClusterCommand
     private EtcdTopology? _followed;
 
     /// <summary>
-    /// Returns only the entries from this time on. Specify a date and time, or an age such as 90s, 15m or 2d. A time without a time zone is
-    /// in the time zone of this computer.
+    /// Returns only the entries from this time on. Specify an age such as 90s, 15m or 2d, or a date and time, either as yyyy-MM-dd HH:mm or
+    /// in the format of your culture. A time without a time zone is in the time zone of this computer.
     /// </summary>
     [Parameter, TimeOrAge, PSDefaultValue(Help = "no limit")]
     public DateTimeOffset? Since { get; set; }
