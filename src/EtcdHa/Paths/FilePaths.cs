@@ -7,24 +7,24 @@ namespace EtcdHa.Paths;
 internal static class FilePaths
 {
     /// <summary>Returns the existing files and folders that a <c>-Path</c> or <c>-LiteralPath</c> value matches.</summary>
-    /// <param name="path">The path to resolve. Wildcards are expanded unless <paramref name="literal"/> is true.</param>
+    /// <param name="path">Wildcards are expanded only below the last folder that exists, and not if the whole path exists.</param>
+    /// <param name="literal">Whether wildcards are never expanded.</param>
     /// <exception cref="EtcdStagingException">The path does not exist (<c>PathNotFound</c>) or is not a file system path
     /// (<c>PathNotFileSystem</c>).</exception>
     public static IReadOnlyList<string> Existing(PSCmdlet cmdlet, string path, bool literal)
     {
-        if (literal)
+        string absolute = New(cmdlet, path);
+        if (Path.Exists(absolute))
         {
-            string single = New(cmdlet, path);
-            return File.Exists(single) || Directory.Exists(single) ? [single] : throw NotFound(path, null);
+            return [absolute];
         }
 
         try
         {
-            IReadOnlyList<string> found = [.. cmdlet.GetResolvedProviderPathFromPSPath(path, out ProviderInfo provider)];
-            RequireFileSystem(provider, path);
+            IReadOnlyList<string> found = literal ? [] : [.. cmdlet.GetResolvedProviderPathFromPSPath(PatternOf(absolute), out _)];
             return found.Count > 0 ? found : throw NotFound(path, null);
         }
-        catch (ItemNotFoundException e)
+        catch (Exception e) when (e is ItemNotFoundException or WildcardPatternException)
         {
             throw NotFound(path, e);
         }
@@ -81,6 +81,17 @@ internal static class FilePaths
     /// <summary>Returns the absolute paths, or null if the array is null.</summary>
     /// <inheritdoc cref="New(PSCmdlet, string)"/>
     public static string[]? New(PSCmdlet cmdlet, string[]? paths) => paths?.Select(path => New(cmdlet, path)).ToArray();
+
+    private static string PatternOf(string absolute)
+    {
+        string? folder = absolute;
+        while (folder is not null && !Directory.Exists(folder))
+        {
+            folder = Path.GetDirectoryName(folder);
+        }
+
+        return $"FileSystem::{WildcardPattern.Escape(folder ?? "")}{absolute[(folder?.Length ?? 0)..]}";
+    }
 
     private static void RequireFileSystem(ProviderInfo provider, string path)
     {

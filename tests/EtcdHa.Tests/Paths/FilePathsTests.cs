@@ -38,8 +38,9 @@ public sealed class FilePathsTests : IDisposable
 
     public FilePathsTests()
     {
-        foreach (string file in new[] { "a.yaml", "b.yaml", "odd[1].yaml" })
+        foreach (string file in new[] { "a.yaml", "b.yaml", "odd[1].yaml", "odd1.yaml", "dir[1]/a.db", "dir1/b.db" })
         {
+            Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_folder.FullName, file))!);
             File.WriteAllText(Path.Combine(_folder.FullName, file), "");
         }
 
@@ -56,6 +57,12 @@ public sealed class FilePathsTests : IDisposable
     [InlineData("a.yaml", "a.yaml")]
     [InlineData("./?.yaml", "a.yaml b.yaml")]
     [InlineData("odd[1].yaml -Literal", "odd[1].yaml")]
+    [InlineData("odd[1].yaml", "odd[1].yaml")]
+    [InlineData("odd[0-9].yaml", "odd1.yaml")]
+    [InlineData("'odd`[1`].yaml'", "odd[1].yaml")]
+    [InlineData("dir[1]", "dir[1]")]
+    [InlineData("dir[1]/*.db", "dir[1]/a.db")]
+    [InlineData("dir[0-9]/*.db", "dir1/b.db")]
     [InlineData("new/staging/ -New", "new/staging")]
     [InlineData("odd[2] -New", "odd[2]")]
     public void A_relative_path_is_resolved_against_the_PowerShell_location(string arguments, string expected) => Assert.Equal(
@@ -65,6 +72,8 @@ public sealed class FilePathsTests : IDisposable
     [Theory]
     [InlineData("c.yaml", "PathNotFound")]
     [InlineData("c*.yaml", "PathNotFound")]
+    [InlineData("c[", "PathNotFound")]
+    [InlineData("dir[1]/b.db", "PathNotFound")]
     [InlineData("c.yaml -Literal", "PathNotFound")]
     [InlineData("variable:x -New", "PathNotFileSystem")]
     [InlineData("env:PATH", "PathNotFileSystem")]
