@@ -40,6 +40,12 @@ internal sealed record SshConfigValue(IReadOnlyList<string> Arguments, string Pa
     public string Location => string.Create(CultureInfo.InvariantCulture, $"{Path}:{Line}");
     public bool IsNone => Text.Equals("none", StringComparison.OrdinalIgnoreCase);
     public bool IsYes => Text.ToLowerInvariant() is "yes" or "true";
+
+    /// <summary>Returns a part of the line that is about to be used. Elsewhere, such as in comments, ssh accepts any bytes.</summary>
+    /// <exception cref="EtcdSshConfigException"><c>SshConfigInvalid</c>.</exception>
+    public string RequireText(string part) => part.Contains('\uFFFD', StringComparison.Ordinal)
+        ? throw SshConfig.Invalid(this, "the value has bytes that are not valid text, as in an ANSI file; save the file as UTF-8")
+        : part;
 }
 
 /// <summary>
@@ -62,14 +68,23 @@ internal sealed class SshConfig(SshConfigQuery query)
     public SshConfigValue? First(string keyword) => All(keyword) is [var first, ..] ? first : null;
 
     /// <summary>Returns all values of a keyword that accumulates, such as IdentityFile.</summary>
-    public IReadOnlyList<SshConfigValue> All(string keyword) => _values.GetValueOrDefault(keyword) ?? [];
+    public IReadOnlyList<SshConfigValue> All(string keyword)
+    {
+        List<SshConfigValue> values = _values.GetValueOrDefault(keyword) ?? [];
+        foreach (SshConfigValue value in values)
+        {
+            value.RequireText(string.Concat(value.Arguments));
+        }
+
+        return values;
+    }
 
     /// <summary>False once a keyword that does not accumulate is set, because OpenSSH uses only its first value.</summary>
     public bool AcceptsValue(SshConfigKeyword keyword) => keyword switch
     {
         { Accumulates: true } => true,
-        { Name: "ProxyJump" or "ProxyCommand" } => First("ProxyJump") is null && First("ProxyCommand") is null,
-        _ => First(keyword.Name) is null,
+        { Name: "ProxyJump" or "ProxyCommand" } => !_values.ContainsKey("ProxyJump") && !_values.ContainsKey("ProxyCommand"),
+        _ => !_values.ContainsKey(keyword.Name),
     };
 
     public void Add(SshConfigKeyword keyword, SshConfigValue value)

@@ -21,6 +21,8 @@ internal sealed record SshConfigKeyword(string Name, string Form, Func<string, b
     /// <summary>Whether the rest of the line is a single argument.</summary>
     public bool TakesRest => Name is "ProxyJump" or "ProxyCommand" or "KnownHostsCommand";
 
+    public static IEnumerable<string> Names => All.Values.Select(keyword => keyword.Name);
+
     /// <summary>Takes a keyword in lower case. Null if EtcdHa does not use it.</summary>
     public static SshConfigKeyword? Find(string keyword) => All.GetValueOrDefault(keyword);
 

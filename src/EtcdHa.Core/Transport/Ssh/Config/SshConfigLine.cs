@@ -24,6 +24,16 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
 
         int end = line.IndexOfAny(KeywordEnd);
         string keyword = end < 0 ? line : line[..end];
+        if (keyword.Contains('\0', StringComparison.Ordinal))
+        {
+            throw new FormatException("the line has NUL bytes, as UTF-16 text has; save the whole file as UTF-8");
+        }
+
+        if (keyword.FirstOrDefault(c => !char.IsAscii(c)) is not '\0' and var other)
+        {
+            throw new FormatException($"the keyword has the character U+{(int)other:X4}, which is neither a letter nor an ordinary space");
+        }
+
         string rest = end < 0 ? "" : line[end..].TrimStart(Blank);
 
         // ssh_config allows both "Keyword value" and "Keyword=value".

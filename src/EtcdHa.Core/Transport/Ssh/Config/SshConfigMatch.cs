@@ -120,15 +120,15 @@ internal sealed class SshConfigMatch(SshConfigQuery query, SshConfig config)
     {
         "all" => true,
         "canonical" or "final" => IsFinalPass,
-        "host" => criterion.Matches(config.HostName),
-        "originalhost" => criterion.Matches(query.Host),
+        "host" => criterion.MatchesHost(config.HostName),
+        "originalhost" => criterion.MatchesHost(query.Host),
         "user" => criterion.Matches(UserName),
         "localuser" => criterion.Matches(query.LocalUser),
         "tagged" => criterion.Matches(config.First("Tag")?.Text ?? ""),
         "sessiontype" => criterion.Matches("exec"),
         "localnetwork" => IsOnNetwork(criterion.Argument),
         Exec when query.Commands is { } history
-            => new SshConfigCommands(config, query, UserName, Port).Matches(criterion.Argument, place, history),
+            => new SshConfigCommands(config, query, UserName, Port).Matches(place.RequireText(criterion.Argument), place, history),
         _ => null,
     };
 
@@ -141,5 +141,8 @@ internal sealed class SshConfigMatch(SshConfigQuery query, SshConfig config)
     private sealed record Criterion(string Name, bool IsNegated, string Argument)
     {
         public bool Matches(string subject) => SshPattern.MatchesAny(Argument.Split(','), subject);
+
+        // Unlike Host, Match ignores the letter case of a host name (match.c, match_hostname).
+        public bool MatchesHost(string host) => SshPattern.MatchesAny(Argument.ToLowerInvariant().Split(','), host.ToLowerInvariant());
     }
 }

@@ -30,7 +30,9 @@ internal sealed partial class SshConfigReader(ISshConfigFiles files, SshConfigQu
     private static readonly char[] JumpEnd = [' ', '\t', '\r', '#'];
 
     private readonly SshConfig _config = new(query);
+    private readonly UnusedKeywords _unused = new();
     private bool _isUsers;
+    private bool _isSystems;
     private string _folder = "";
     private int _fileCount;
     private bool _wantsFinalPass;
@@ -61,12 +63,14 @@ internal sealed partial class SshConfigReader(ISshConfigFiles files, SshConfigQu
     private void Pass(string path, string? systemPath)
     {
         _isUsers = systemPath is not null;
+        _isSystems = false;
         _folder = Path.Combine(query.HomeDirectory, ".ssh");
         _fileCount = 0;
         File(path, 0, new SshConfigBlock(true));
         if (systemPath is not null)
         {
             _isUsers = false;
+            _isSystems = true;
             _folder = Path.GetDirectoryName(systemPath)!;
             File(systemPath, 0, new SshConfigBlock(true));
         }
@@ -116,6 +120,12 @@ internal sealed partial class SshConfigReader(ISshConfigFiles files, SshConfigQu
 
         if (SshConfigKeyword.Find(line.Keyword) is not { } keyword)
         {
+            // The system's files are written for its own ssh, which may be newer than EtcdHa.
+            if (!_isSystems)
+            {
+                _unused.Check(line, block.Applies);
+            }
+
             if (block.Applies && !Matcher.IsFinalPass)
             {
                 _config.Notices.Add($"{value.Location}: {line.Keyword} is not used");
@@ -198,7 +208,8 @@ internal sealed partial class SshConfigReader(ISshConfigFiles files, SshConfigQu
                 continue;
             }
 
-            string expanded = _config.ExpandPath(argument, value, Matcher.UserName, Matcher.Port);
+            string text = block.Applies ? value.RequireText(argument) : argument;
+            string expanded = _config.ExpandPath(text, value, Matcher.UserName, Matcher.Port);
             string pattern = Path.IsPathFullyQualified(expanded) ? expanded : Path.Combine(_folder, expanded);
             foreach (string path in files.Glob(pattern))
             {

@@ -157,7 +157,10 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         // A host counts as known if known_hosts lists a CA for it.
         KnownHostsName name = target.KnownHostsName;
         bool mayTrust = target.KnownHostsFiles.Count > 0 && name.IsRecordable && !knownHosts.HasCa(name);
-        return new(EtcdError.SshHostKeyUnknown, target.ToString(), key.Type, key.Fingerprint, string.Join(", ", target.KnownHostsFiles))
+        IEnumerable<string> searched = target.KnownHostsFiles.Select(path => knownHosts.Files.Any(file => file.Path == path && file.HasNul)
+            ? $"{path} (except for lines with NUL bytes, as UTF-16 text has)"
+            : path);
+        return new(EtcdError.SshHostKeyUnknown, target.ToString(), key.Type, key.Fingerprint, string.Join(", ", searched))
         {
             KnownHostsLine = mayTrust ? $"{KnownHostsEntry.HostField(name, target.HashKnownHosts)} {key}" : null,
         };

@@ -3,9 +3,15 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 /// <summary>A parsed known_hosts file (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT). Lines that OpenSSH would ignore are skipped.</summary>
 internal sealed record KnownHostsFile(string Path, IReadOnlyList<KnownHostsEntry> Entries)
 {
+    /// <summary>Whether lines were skipped because of NUL bytes. The operator sees them in an editor, and expects them to count.</summary>
+    public bool HasNul { get; private init; }
+
     /// <param name="text">One character per byte. Lines end with LF or CRLF.</param>
     public static KnownHostsFile Parse(string path, string text) =>
-        new(path, [.. Lines(text).Select((line, index) => KnownHostsEntry.Parse(path, index + 1, line)).OfType<KnownHostsEntry>()]);
+        new(path, [.. Lines(text).Select((line, index) => KnownHostsEntry.Parse(path, index + 1, line)).OfType<KnownHostsEntry>()])
+        {
+            HasNul = text.Contains('\0', StringComparison.Ordinal),
+        };
 
     /// <summary>
     /// Parses a RevokedHostKeys file (ssh_config(5)), which has one key per line. If any line is invalid, OpenSSH accepts no host key.

@@ -120,7 +120,7 @@ internal static class SshKeyFiles
         try
         {
             using FileStream stream = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            byte[] content = new byte[(int)Math.Min(stream.Length, MaximumLength)];
+            byte[] content = stream.Length <= MaximumLength ? new byte[stream.Length] : throw new IOException("the file exceeds 1 MiB");
             stream.ReadExactly(content);
 
             // Like ssh, reject a private key file that other users can access. Read the permissions from the open file handle. A file that

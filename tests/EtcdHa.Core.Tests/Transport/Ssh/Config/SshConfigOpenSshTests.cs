@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using EtcdHa.Core.Transport.Ssh.Config;
 using FsCheck;
 using FsCheck.Fluent;
@@ -19,6 +20,9 @@ public sealed class SshConfigOpenSshTests : IDisposable
     [InlineData("host=alias\r\n\tPORT = 2222\r\n\tuser\t\"a user\"\r\n")]
     [InlineData("Host other alias\n Port 1\nHost al?as !alias\n Port 2\nHost !other *\n User two")]
     [InlineData("Host ALIAS\n Port 1\nHost alias # comment\n Port 2")]
+    [InlineData("Match host ALIAS\n HostName 10.0.0.6\nMatch originalhost AL*\n Port 7")]
+    [InlineData("Match host *,!ALIAS\n Port 1\nMatch !originalhost Alias\n User no\nMatch user ROOT\n Port 2")]
+    [InlineData("IgnoreUnknown Invented*,other\nInventedLater 1\nPort 2")]
     [InlineData("Port 1\nHost *\nPort 2\nMatch all\nUser u")]
     [InlineData("HostName %h.Example.COM\nMatch host alias.example.com\n Port 7\nMatch originalhost alias user root\n Port 8")]
     [InlineData("User me\nMatch user me\n Port 5\nMatch !user me\n Port 6")]
@@ -185,6 +189,9 @@ public sealed class SshConfigOpenSshTests : IDisposable
     [Theory]
     [InlineData("Port 0")]
     [InlineData("Port")]
+    [InlineData("Username ubuntu")]
+    [InlineData("User: ubuntu")]
+    [InlineData("\u00A0User ubuntu")]
     [InlineData("User \"a")]
     [InlineData("Match colour red")]
     [InlineData("Match all host a")]
@@ -219,6 +226,35 @@ public sealed class SshConfigOpenSshTests : IDisposable
         Assert.DoesNotContain("hostname alias", TestSshd.Run(Program, "-G", "-F", path, "alias"), StringComparison.Ordinal);
         Assert.Throws<EtcdSshConfigException>(
             () => SshConfigReader.Read(path, null, new SshConfigQuery("alias", null, "me", "/home/me"), new SshConfigFiles()));
+    }
+
+    [Fact]
+    public void Every_keyword_that_OpenSSH_prints_is_known()
+    {
+        Assert.SkipUnless(File.Exists(Program), Program + " is not installed");
+        string path = Path.Combine(_folder.FullName, "config");
+        File.WriteAllText(path, TestSshd.Run(Program, "-G", "-T", "-F", "none", "alias"));
+
+        Assert.Equal("alias", SshConfigReader.Read(path, null, new("alias", null, "me", "/home/me"), new SshConfigFiles()).HostName);
+    }
+
+    [Fact]
+    public void Bytes_that_are_not_valid_text_matter_only_in_a_value_that_is_used()
+    {
+        string path = Path.Combine(_folder.FullName, "config");
+        const string Text =
+            "# Büro\nHost münchen\n User müller\n Include /é\nHost alias\n Port 2222 # é\n SetEnv A=é\n IdentityFile /clé\n";
+        SshConfigQuery query = new("alias", null, "me", "/home/me");
+        File.WriteAllText(path, Text, Encoding.Latin1);
+
+        SshConfig config = SshConfigReader.Read(path, null, query, new SshConfigFiles());
+
+        Assert.Equal((2222, null), (config.Port, config.First("User")));
+        Wording.Mentions(Assert.Throws<EtcdSshConfigException>(() => config.All("IdentityFile")).Message, path + ":8", "UTF-8");
+
+        File.WriteAllText(path, Text + " Include /équipe\n", Encoding.Latin1);
+        Exception error = Assert.Throws<EtcdSshConfigException>(() => SshConfigReader.Read(path, null, query, new SshConfigFiles()));
+        Wording.Mentions(error.Message, path + ":9");
     }
 
     [Fact]

@@ -121,8 +121,42 @@ public sealed class SshConfigReaderTests
 
     [Fact]
     public void Unused_keywords_are_reported_where_they_apply() =>
-        Wording.Approve(Read("SendEnv LANG\nHost other\n Compression yes\nHost *\n Invented 1")
+        Wording.Approve(Read("SendEnv LANG\nHost other\n Compression yes\nHost *\n IgnoreUnknown Invented\n Invented 1")
             .Notices.Select(notice => notice.Replace(Main, "<config>", StringComparison.Ordinal)));
+
+    [Theory]
+    [InlineData("Host alias\n Username ubuntu", ":2:", "'username'", "IgnoreUnknown")]
+    [InlineData("IdentifyFile ~/.ssh/etcd", ":1:", "IdentityFile")]
+    [InlineData("Host other\nHots: alias\nHst alias", ":3:", "Host")]
+    [InlineData("\u00A0User ubuntu", ":1:", "U+00A0")]
+    [InlineData("User\u00A0ubuntu", ":1:", "U+00A0")]
+    [InlineData("Port 22\nU\0s\0e\0r\0 \0a\0\n\0", ":2:", "UTF-16")]
+    public void A_keyword_that_OpenSSH_does_not_have_is_refused(string text, params string[] mentioned)
+        => Wording.Mentions(Assert.Throws<EtcdSshConfigException>(() => Read(text)).Message, mentioned);
+
+    [Fact]
+    public void An_unknown_keyword_is_ignored_for_another_host_and_in_the_files_of_the_system()
+    {
+        FakeSshConfigFiles files = new()
+        {
+            [Main] = "UseKeychain yes\nHost other\n Invented 1",
+            ["/etc/ssh/ssh_config"] = "OfTheVendor 1\nPort 2222",
+        };
+
+        Assert.Equal(2222, SshConfigReader.Read(Main, "/etc/ssh/ssh_config", Query, files).Port);
+    }
+
+    [Theory]
+    [InlineData("host INFRA0", "infra0")]
+    [InlineData("host infra0", "INFRA0")]
+    [InlineData("originalhost infra0", "Infra0")]
+    [InlineData("originalhost other,INFRA?", "infra0")]
+    public void Match_ignores_the_letter_case_of_a_host(string criterion, string host)
+    {
+        FakeSshConfigFiles files = new() { [Main] = $"Match {criterion}\n HostName 10.0.0.6" };
+
+        Assert.Equal("10.0.0.6", SshConfigReader.Read(Main, null, Query with { Host = host }, files).HostName);
+    }
 
     [Fact]
     public void Random_text_causes_only_configuration_exceptions()

@@ -134,6 +134,19 @@ public sealed class KnownHostsStoreTests : IDisposable
     }
 
     [Fact]
+    public void Appended_UTF16_text_is_skipped_and_named_if_a_host_is_unknown()
+    {
+        ResolvedSshTarget target = new("etcd-0", 22, "me", [], [Known], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(1));
+        File.WriteAllText(Known, $"other {Wrong} Büro\n", Encoding.Latin1);
+        File.AppendAllText(Known, $"etcd-0 {HostKey}\n", Encoding.Unicode);
+        HostKeyVerifier verifier = new(target, Load(target), TimeProvider.System);
+
+        Assert.Equal(HostKeyStatus.Trusted, Load(target).Check(KnownHostsName.Of("other", 22), Wrong).Status);
+        Assert.False(verifier.Accept(HostKey.Blob.ToArray()));
+        Wording.Mentions(verifier.Refusal?.Message, Known, "UTF-16");
+    }
+
+    [Fact]
     public void Revoked_keys_are_also_read_for_a_pinned_host_and_an_invalid_list_is_an_error()
     {
         string list = Path.Combine(_folder.FullName, "revoked");
