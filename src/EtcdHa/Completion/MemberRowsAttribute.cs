@@ -18,6 +18,9 @@ public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
     // An attribute has no warning stream.
     private static readonly ConditionalWeakTable<object, string?> Warnings = [];
 
+    /// <summary>Stands for an empty row or line, which the cmdlet skips.</summary>
+    internal static EtcdMember Blank { get; } = new("", "");
+
     /// <summary>
     /// Converts each hashtable or row object, such as a row from Import-Csv, to a member. Other input is left for PowerShell to convert.
     /// </summary>
@@ -31,6 +34,11 @@ public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 
     private static object? Convert(object? item)
     {
+        if (NewEtcdMemberCommand.IsBlank(item))
+        {
+            return Blank;
+        }
+
         if (item.Unwrapped() is not (IDictionary or PSCustomObject))
         {
             return item;
@@ -38,9 +46,15 @@ public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 
         try
         {
+            if (item is PSObject { BaseObject: PSCustomObject } row && NewEtcdMemberCommand.RowProblem(row) is { } problem)
+            {
+                throw new ArgumentTransformationMetadataException(problem);
+            }
+
+            // Each row is a separate call, which would repeat its warning on the host.
             object member = item.Unwrapped() is IDictionary parameters
                 ? MadeByAttribute.Create(typeof(NewEtcdMemberCommand), parameters)
-                : MadeByAttribute.Create(typeof(NewEtcdMemberCommand), new Hashtable(), item);
+                : MadeByAttribute.Create(typeof(NewEtcdMemberCommand), new Hashtable { ["WarningAction"] = ActionPreference.Ignore }, item);
             Warnings.AddOrUpdate(member.Unwrapped()!, NewEtcdMemberCommand.UnknownColumnsWarning(item as PSObject));
             return member;
         }

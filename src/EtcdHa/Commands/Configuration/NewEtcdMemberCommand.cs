@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Configuration.Topology;
@@ -11,7 +12,8 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet validates the member against the rules of kubeadm and etcd. It does not connect to the member's host. To create a
 /// topology, pipe the member definitions to New-EtcdTopology.</para>
 /// <para>You can also create members from CSV rows that have the columns Name and Address: Import-Csv hosts.csv | New-EtcdMember. If a cell
-/// is empty, the corresponding parameter keeps its default value. To list several SANs in one cell, separate them with semicolons.</para>
+/// is empty, the corresponding parameter keeps its default value. To list several SANs in one cell, separate them with semicolons.
+/// Empty rows are skipped.</para>
 /// </remarks>
 /// <example>
 /// <summary>Define a member with an IPv4 address</summary>
@@ -31,9 +33,10 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdMember")]
 [OutputType(typeof(EtcdMember))]
-public sealed class NewEtcdMemberCommand : PSCmdlet
+public sealed partial class NewEtcdMemberCommand : PSCmdlet
 {
     private readonly HashSet<string> _warnings = [];
+    private int _row;
 
     /// <summary>
     /// A piped object, such as a row from Import-Csv. Its properties supply the values of parameters such as -Name and -Address.
@@ -45,8 +48,8 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     /// The name of the etcd member, such as infra0. The name is also used as kubeadm's node name, so it must be a valid lowercase DNS name
     /// (RFC 1123 subdomain).
     /// </summary>
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty]
-    public string Name { get; set; } = "";
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true), AllowNull, AllowEmptyString]
+    public string Name { get; set => field = value?.Trim() ?? ""; } = "";
 
     /// <summary>
     /// The IPv4 or IPv6 address that other members and clients use to reach the host. A DNS name is looked up once, on this computer, and
@@ -55,8 +58,8 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     /// </summary>
     [Parameter(Mandatory = true, Position = 1, ValueFromPipelineByPropertyName = true)]
     [Alias("IPAddress", "HostAddress", "IP")]
-    [ValidateNotNullOrEmpty]
-    public string Address { get; set; } = "";
+    [AllowNull, AllowEmptyString]
+    public string Address { get; set => field = value?.Trim() ?? ""; } = "";
 
     /// <summary>
     /// The DNS name to use in the member's advertised URLs, in etcd's initial-cluster argument, and in the member's certificates. Peers
@@ -123,6 +126,12 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        _row++;
+        if (IsBlank(InputObject) && Name.Length == 0)
+        {
+            return;
+        }
+
         this.Require(Name, RefuseUnreadColumns);
         if (UnknownColumnsWarning(InputObject) is { } warning && _warnings.Add(warning))
         {
@@ -159,6 +168,44 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
         return unknown.Length == 0 ? null : $"These columns are ignored, because New-EtcdMember has no such parameters: {unknown}.";
     }
 
+    /// <summary>Checks for an empty line, or a row whose cells are all empty, as a spreadsheet saves them.</summary>
+    internal static bool IsBlank(object? input) => input.Unwrapped() switch
+    {
+        string line => string.IsNullOrWhiteSpace(line),
+        PSCustomObject => PSObject.AsPSObject(input).Properties.All(cell => string.IsNullOrWhiteSpace($"{cell.Value}")),
+        _ => false,
+    };
+
+    /// <summary>Returns a sentence about a required column that is missing from a row or empty; null if there is none.</summary>
+    internal static string? RowProblem(PSObject row)
+    {
+        Dictionary<string, ParameterMetadata> parameters = new CommandMetadata(typeof(NewEtcdMemberCommand)).Parameters;
+        foreach (string name in (string[])[nameof(Name), nameof(Address)])
+        {
+            string? cell = CellOf(row, parameters[name]);
+            if (cell is null)
+            {
+                string columns = TerminalText.Line(string.Join(", ", row.Properties.Select(column => $"'{column.Name}'")));
+                return $"It has no column {name}, only {columns}.";
+            }
+
+            if (cell.Length == 0)
+            {
+                return $"The column {name} is empty.";
+            }
+        }
+
+        return null;
+    }
+
+    // Null if the row has no such column.
+    private static string? CellOf(PSObject? row, ParameterMetadata parameter)
+    {
+        PSPropertyInfo? cell = parameter.Aliases.Prepend(parameter.Name)
+            .Select(name => row?.Properties[name]).FirstOrDefault(found => found is not null);
+        return cell is null ? null : LanguagePrimitives.ConvertTo<string>(cell.Value).Trim();
+    }
+
     private EtcdMember WithLogin(EtcdMember member)
     {
         if (SshUser is null && SshPort is null)
@@ -173,15 +220,27 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     // PowerShell silently uses the default if a piped property, such as a CSV column, cannot be converted to its parameter's type.
     private void RefuseUnreadColumns()
     {
+        if ((Name.Length == 0 || Address.Length == 0) && InputObject is not null && RowProblem(InputObject) is { } problem)
+        {
+            throw new EtcdTopologyException(EtcdError.MemberRowInvalid, problem, _row);
+        }
+
         foreach (ParameterMetadata parameter in MyInvocation.MyCommand.Parameters.Values)
         {
-            object? cell = parameter.Aliases.Prepend(parameter.Name)
-                .Select(name => InputObject?.Properties[name]?.Value).FirstOrDefault(value => value is not null);
-            string text = cell is null ? "" : LanguagePrimitives.ConvertTo<string>(cell).Trim();
-            if (text.Length > 0 && GetType().GetProperty(parameter.Name) is { } property && property.GetValue(this) is null)
+            if (CellOf(InputObject, parameter) is not { Length: > 0 } text || GetType().GetProperty(parameter.Name) is not { } property)
+            {
+                continue;
+            }
+
+            object? value = property.GetValue(this);
+            if (value is null || (value is int && !WholeNumber().IsMatch(text)))
             {
                 throw new EtcdTopologyException(EtcdError.MemberColumnInvalid, Name, parameter.Name, text);
             }
         }
     }
+
+    // PowerShell rounds 2.222, a port with a German thousands separator, to 2, and reads 22,0 as 220.
+    [GeneratedRegex(@"\A[0-9]+(,[0-9]{3})?(\.00?)?\z")]
+    private static partial Regex WholeNumber();
 }

@@ -7,6 +7,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -48,6 +49,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     private static readonly EtcdTopology Defaults = new() { Members = [], KubernetesVersion = "" };
 
     private readonly List<EtcdMember> _members = [];
+    private int _row;
 
     /// <summary>
     /// The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an
@@ -299,12 +301,16 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     {
         foreach (EtcdMember member in Member)
         {
+            _row++;
             if (MemberRowsAttribute.RefusalOf(member) is { } refusal)
             {
-                throw refusal as EtcdHaException ?? new EtcdTopologyException(EtcdError.MemberRowInvalid, refusal.Message);
+                throw refusal as EtcdHaException ?? new EtcdTopologyException(EtcdError.MemberRowInvalid, refusal.Message, _row);
             }
 
-            _members.Add(member);
+            if (!ReferenceEquals(member, MemberRowsAttribute.Blank))
+            {
+                _members.Add(member);
+            }
         }
     });
 
@@ -346,7 +352,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
         string path = FilePaths.Existing(this, directory, literal: true)[0];
         try
         {
-            EtcdPatch[] patches = [.. PatchFields.FromFiles(Directory.GetFiles(path), File.ReadAllText)];
+            EtcdPatch[] patches = [.. PatchFields.FromFiles(Directory.GetFiles(path), WorkstationFile.Read)];
             if (patches.Length == 0)
             {
                 throw new EtcdTopologyException(EtcdError.PatchInvalid, path, "the folder has no file such as etcd.yaml or etcd+json.yaml");
