@@ -21,7 +21,7 @@ internal static class SshFields
         this FieldTable<T> table, string name, string what, Func<T, EtcdSshTarget?> get, Func<T, EtcdSshTarget, T> set)
         where T : class => table.Custom(
         name, get,
-        (owner, map) => map.Find(name) is { } node ? set(owner, Read(map, node, what)) : owner,
+        (owner, map) => map.FindCollection(name) is { } node ? set(owner, Read(map, node, what)) : owner,
         (yaml, column, target) => Write(yaml, column, name, target!));
 
     /// <summary>Adds a field that is a list of SSH targets.</summary>

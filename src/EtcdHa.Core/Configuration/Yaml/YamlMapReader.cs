@@ -62,6 +62,9 @@ internal sealed class YamlMapReader
 
     public YamlTree? Find(string name) => _fields.GetValueOrDefault(name) is YamlTree node && !(_goYaml && IsNull(node)) ? node : null;
 
+    /// <summary>Returns null also if the field has no value, as when all items of a list or a mapping are commented out.</summary>
+    public YamlTree? FindCollection(string name) => Find(name) is YamlTree node && !IsNull(node) ? node : null;
+
     public string RequiredText(string name) => Text(name) ?? throw Error(Node, EtcdError.TopologyFileFieldMissing, _what, name);
 
     /// <summary>Returns the text of a required YAML value. The value may be a string, a number or a Boolean.</summary>
@@ -74,7 +77,7 @@ internal sealed class YamlMapReader
 
     public string? Text(string name) => Find(name) is YamlTree node ? TextOf(node, FieldName(name)) : null;
 
-    public IReadOnlyList<string>? Texts(string name) => Find(name) switch
+    public IReadOnlyList<string>? Texts(string name) => FindCollection(name) switch
     {
         null => null,
         YamlList list => [.. list.Items.Select(i => TextOf(i, "an item of " + FieldName(name)))],
@@ -92,8 +95,8 @@ internal sealed class YamlMapReader
     public bool? Boolean(string name) => Find(name) switch
     {
         null => null,
-        YamlScalar { IsPlain: true, Value: "true" } => true,
-        YamlScalar { IsPlain: true, Value: "false" } => false,
+        YamlScalar { IsPlain: true, Value: "true" or "True" or "TRUE" } => true,
+        YamlScalar { IsPlain: true, Value: "false" or "False" or "FALSE" } => false,
         YamlTree node => throw WrongType(node, FieldName(name), "true or false"),
     };
 
@@ -117,11 +120,11 @@ internal sealed class YamlMapReader
     }
 
     public YamlMapReader? Map(string name, string what, IReadOnlyList<string> known) =>
-        Find(name) is YamlTree node ? Map(node, what, known) : null;
+        FindCollection(name) is YamlTree node ? Map(node, what, known) : null;
 
     public YamlMapReader Map(YamlTree node, string what, IReadOnlyList<string> known) => new(_fileName, what, node, known, _goYaml);
 
-    public IReadOnlyList<YamlTree>? Items(string name) => Find(name) switch
+    public IReadOnlyList<YamlTree>? Items(string name) => FindCollection(name) switch
     {
         null => null,
         YamlList list => list.Items,
@@ -138,7 +141,7 @@ internal sealed class YamlMapReader
     }
 
     /// <summary>Reads a mapping with arbitrary keys as a JSON object, sorted by key. Returns null if the field is absent.</summary>
-    public JsonObject? Json(string name) => Find(name) is YamlTree node ? Free(_fileName, node, FieldName(name)) : null;
+    public JsonObject? Json(string name) => FindCollection(name) is YamlTree node ? Free(_fileName, node, FieldName(name)) : null;
 
     /// <summary>Converts a YAML mapping with arbitrary keys to a JSON object whose properties are sorted by name.</summary>
     public static JsonObject Free(string fileName, YamlTree node, string what = "the file")

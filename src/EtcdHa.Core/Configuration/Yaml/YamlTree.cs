@@ -46,14 +46,22 @@ internal abstract record YamlTree(int Line, int Column)
             Anchors anchors = new();
             while (!parser.TryConsume<StreamEnd>(out _))
             {
-                if (onlyOne && documents.Count > 0)
+                DocumentStart start = parser.Consume<DocumentStart>();
+                anchors.Nodes.Clear();
+                if (onlyOne && parser.Current is Scalar { Value: "", Style: ScalarStyle.Plain })
                 {
-                    throw Refused(parser.Current!, "a second document");
+                    // An extra --- starts an empty document.
+                    parser.MoveNext();
+                }
+                else if (onlyOne && documents.Count > 0)
+                {
+                    throw Refused(start, "a second document");
+                }
+                else
+                {
+                    documents.Add(ReadNode(parser, 0, onlyOne ? null : anchors));
                 }
 
-                parser.Consume<DocumentStart>();
-                anchors.Nodes.Clear();
-                documents.Add(ReadNode(parser, 0, onlyOne ? null : anchors));
                 parser.Consume<DocumentEnd>();
             }
 
@@ -79,6 +87,11 @@ internal abstract record YamlTree(int Line, int Column)
     private static YamlTree ReadNode(IParser parser, int depth, Anchors? anchors)
     {
         ParsingEvent start = parser.Current!;
+        if (start is AnchorAlias { Value.Value: ['.', ..] domain } && anchors?.Nodes.ContainsKey(domain) != true)
+        {
+            throw new YamlTreeException($"a wildcard name needs quotes: '*{domain}'", (int)start.Start.Line, (int)start.Start.Column, null);
+        }
+
         if (anchors is not null && parser.TryConsume<AnchorAlias>(out AnchorAlias? alias))
         {
             if (!anchors.Nodes.TryGetValue(alias.Value, out (YamlTree Node, long Length) anchored))
