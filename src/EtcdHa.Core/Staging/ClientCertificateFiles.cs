@@ -82,7 +82,7 @@ internal static class ClientCertificateFiles
     {
         try
         {
-            return File.ReadAllBytes(path);
+            return OperatorFiles.ReadBytes(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -48,10 +48,10 @@ internal static class FileRetry
         }
     }
 
-    public static string ReadAllText(string path)
+    public static string Read(string path, Func<string, string> read)
     {
         string text = "";
-        Run(() => text = File.ReadAllText(path), StagingFiles.IsInUse, Thread.Sleep);
+        Run(() => text = read(path), StagingFiles.IsInUse, Thread.Sleep);
         return text;
     }
 

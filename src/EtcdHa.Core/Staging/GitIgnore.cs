@@ -95,7 +95,7 @@ internal static class GitIgnore
             }
 
             // A pipe, which would never end, has the length 0.
-            string text = file is { Exists: true, Length: > 0 } ? FileRetry.ReadAllText(path) : "";
+            string text = file is { Exists: true, Length: > 0 } ? FileRetry.Read(path, File.ReadAllText) : "";
             string[] lines = text.Split('\n', StringSplitOptions.TrimEntries);
             string[] missing = [.. patterns.Where(pattern => !IsInEffect(pattern, lines))];
             if (missing.Length > 0)

@@ -11,18 +11,22 @@ namespace EtcdHa.Core.Staging;
 internal sealed record OperatorFiles(SecureString? Passphrase = null, string? Parameter = "-Passphrase")
 {
     /// <exception cref="EtcdCertificateException"><c>CertificateFileUnreadable</c>, <c>CertificateFileEncrypted</c>,
-    /// <c>CertificateFileInvalid</c>.</exception>
+    /// <c>CertificateFileInvalid</c>, <c>FileTooLarge</c>.</exception>
     public PkiFile Read(string path)
     {
         try
         {
-            return Parse(File.ReadAllBytes(path), path);
+            return Parse(ReadBytes(path), path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new EtcdCertificateException(e, EtcdError.CertificateFileUnreadable, path, e.Message);
         }
     }
+
+    /// <exception cref="EtcdCertificateException"><c>FileTooLarge</c>.</exception>
+    public static byte[] ReadBytes(string path)
+        => SmallFile.ReadBytes(path) ?? throw new EtcdCertificateException(EtcdError.FileTooLarge, path, SmallFile.MaximumMiB);
 
     /// <param name="content">Is overwritten with zeros.</param>
     /// <param name="source">How errors refer to the content.</param>

@@ -76,7 +76,7 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
     private static StagedEdit? FindInTopology(StagingFolder folder, EtcdTopology topology)
     {
         string path = folder.TopologyPath;
-        if (folder.Files.ReadText(path) is not { } text || folder.ReadOriginal(path) is not { } original || AreEqual(text, original))
+        if (folder.Files.ReadEditable(path) is not { } text || folder.ReadOriginal(path) is not { } original || AreEqual(text, original))
         {
             return null;
         }
@@ -89,7 +89,7 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
     private static StagedEdit? FindInMember(StagingFolder folder, EtcdTopology topology, EtcdMember member, GeneratedFile kind, string path)
     {
         string? original = folder.ReadOriginal(path);
-        if (folder.Files.ReadText(path) is not { } text || AreEqual(text, original))
+        if (folder.Files.ReadEditable(path) is not { } text || AreEqual(text, original))
         {
             return null;
         }

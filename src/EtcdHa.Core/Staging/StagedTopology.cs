@@ -8,7 +8,7 @@ internal static class StagedTopology
     public static EtcdTopology? Find(string stagingPath)
     {
         var folder = new StagingFolder(stagingPath);
-        return folder.Files.ReadText(folder.TopologyPath) is { } text ? TopologyFile.Read(text, folder.TopologyPath) : null;
+        return folder.Files.ReadEditable(folder.TopologyPath) is { } text ? TopologyFile.Read(text, folder.TopologyPath) : null;
     }
 
     /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: the staging folder has no topology.</exception>

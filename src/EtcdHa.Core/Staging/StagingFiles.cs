@@ -67,6 +67,10 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     /// <summary>Returns a file's text; null if the file does not exist.</summary>
     public string? ReadText(string path) => Read(path) is { } bytes ? Encoding.UTF8.GetString(bytes) : null;
 
+    /// <summary>Reads a file that the operator may have saved in an editor; null if the file does not exist.</summary>
+    /// <inheritdoc cref="SmallFile.ReadText" path="/exception"/>
+    public string? ReadEditable(string path) => Guard(path, () => FileExists(path) ? SmallFile.ReadText(path) : null);
+
     public bool Exists(string path) => Guard(path, () => FileExists(path));
 
     /// <summary>Writes non-secret text as UTF-8 without BOM.</summary>

@@ -179,7 +179,7 @@ internal sealed class StagingFolder
     /// <summary>Deletes a generated file and its hidden copy. Returns the deleted paths.</summary>
     public IReadOnlyList<string> DeleteGenerated(string path) => [.. Files.Delete(path), .. Files.Delete(OriginalOf(path))];
 
-    public string? ReadKubeadmConfig(EtcdMember member) => Files.ReadText(KubeadmConfigPath(member));
+    public string? ReadKubeadmConfig(EtcdMember member) => Files.ReadEditable(KubeadmConfigPath(member));
 
     /// <summary>Returns names such as <c>etcd/server</c>.</summary>
     public IReadOnlyList<string> MissingCertificates(EtcdMember member)

@@ -17,7 +17,18 @@ internal static class TopologyFiles
     private static EtcdTopology At(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path) ?? "";
-        return MapPaths(topology, file => file.StartsWith('~') ? file : Path.GetFullPath(file, folder)) with { Path = path };
+        return MapPaths(topology, Absolute) with { Path = path };
+
+        string Absolute(string file)
+        {
+            // The last two are YAML's \L and \P.
+            if (file.Any(c => char.IsControl(c) || c is '\u2028' or '\u2029'))
+            {
+                throw new EtcdTopologyException(EtcdError.TopologyFilePathInvalid, path, YamlText.Quoted(file));
+            }
+
+            return file.StartsWith('~') ? file : Path.GetFullPath(file, folder);
+        }
     }
 
     // Files in the same git repository, such as SSH keys, get relative paths with forward slashes, so that the topology works in any
@@ -50,9 +61,15 @@ internal static class TopologyFiles
     {
         IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files?.Select(map).ToArray();
 
-        // "none", "SSH_AUTH_SOCK" and "$NAME" are not paths.
-        string? MapAgent(string? agent)
-            => agent is null or "none" or "SSH_AUTH_SOCK" || agent.StartsWith('$') ? agent : map(agent);
+        string? MapUnlessNone(string? file) => file switch
+        {
+            null => null,
+            _ when file.Equals("none", StringComparison.OrdinalIgnoreCase) => "none",
+            _ => map(file),
+        };
+
+        // "SSH_AUTH_SOCK" and "$NAME" are not paths.
+        string? MapAgent(string? agent) => agent is "SSH_AUTH_SOCK" or ['$', ..] ? agent : MapUnlessNone(agent);
         T MapOptions<T>(T ssh)
             where T : EtcdSshOptions
         {
@@ -67,10 +84,7 @@ internal static class TopologyFiles
             });
         }
 
-        EtcdSshTarget MapTarget(EtcdSshTarget target) => MapOptions(target) with
-        {
-            ConfigFile = target.ConfigFile is null or "none" ? target.ConfigFile : map(target.ConfigFile),
-        };
+        EtcdSshTarget MapTarget(EtcdSshTarget target) => MapOptions(target) with { ConfigFile = MapUnlessNone(target.ConfigFile) };
         return topology with
         {
             Ssh = MapOptions(topology.Ssh),

@@ -8,7 +8,8 @@ namespace EtcdHa.Core.Staging;
 /// </summary>
 internal static class WorkstationFile
 {
-    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the file does not exist or cannot be read.</exception>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the file does not exist or cannot be read;
+    /// <c>FileTooLarge</c>, <c>FileEncodingInvalid</c>.</exception>
     public static string Read(string path) => Find(path) ?? throw Unreadable(new FileNotFoundException("the file does not exist"), path);
 
     /// <summary>Writes a file atomically, unless the file already has the same content.</summary>
@@ -36,7 +37,7 @@ internal static class WorkstationFile
     {
         try
         {
-            return File.Exists(path) || Directory.Exists(path) ? FileRetry.ReadAllText(path) : null;
+            return File.Exists(path) || Directory.Exists(path) ? FileRetry.Read(path, SmallFile.ReadText) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -55,7 +56,7 @@ internal static class WorkstationFile
     /// </remarks>
     public static void WriteAtomically(string path, string text, bool keepEncoding = false) => Replace(
         path,
-        target => File.Exists(target) && FileRetry.ReadAllText(target) == text,
+        target => HasText(target, text),
         (temporary, target) =>
         {
             File.WriteAllText(temporary, text, keepEncoding ? EncodingOf(target) : new UTF8Encoding());
@@ -75,6 +76,10 @@ internal static class WorkstationFile
             file.Write(content);
             file.Flush(flushToDisk: true);
         });
+
+    // No encoding needs more than four bytes for a character or for its mark, so a longer file need not be read.
+    private static bool HasText(string path, string text)
+        => File.Exists(path) && new FileInfo(path).Length <= 4L * (text.Length + 1) && FileRetry.Read(path, File.ReadAllText) == text;
 
     private static void Replace(string path, Func<string, bool> isCurrent, Action<string, string> writeTemporary)
     {

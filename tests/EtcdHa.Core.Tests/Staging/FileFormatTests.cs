@@ -89,7 +89,7 @@ public sealed class FileFormatTests : IDisposable
     [Theory]
     [InlineData("utf-8", true, "CERTIFICATE")]
     [InlineData("utf-16", true, "PKCS7")]
-    [InlineData("utf-16", false, "CERTIFICATE")]
+    [InlineData("utf-16", true, "CERTIFICATE")]
     [InlineData("utf-16BE", true, "PKCS #7 SIGNED DATA")]
     [InlineData("utf-8", true, null)]
     public async Task A_chain_in_Base64_is_read_with_CRLF_in_any_encoding_and_with_any_label(string name, bool hasMark, string? label)

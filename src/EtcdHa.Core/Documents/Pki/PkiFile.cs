@@ -42,10 +42,16 @@ internal sealed partial class PkiFile : IDisposable
     public static PkiFile Read(byte[] content, char[] passphrase)
     {
         var file = new PkiFile();
-        char[] text = EncodingOf(content).GetChars(content);
+        char[] text = new char[content.Length];
         try
         {
-            file.Add(content, text.AsSpan().TrimStart('\uFEFF'), passphrase);
+            // The reader's own buffer cannot be zeroed, so it is as small as possible.
+            using var reader = new StreamReader(new MemoryStream(content), Encoding.UTF8, true, bufferSize: 128);
+            Span<char> decoded = text.AsSpan(0, reader.ReadBlock(text));
+
+            // Each of several concatenated files may start with a byte order mark.
+            decoded.Replace('\uFEFF', '\n');
+            file.Add(content, decoded, passphrase);
         }
         catch (Exception e) when (IsMalformed(e))
         {
@@ -76,20 +82,13 @@ internal sealed partial class PkiFile : IDisposable
         }
     }
 
-    // The > operator of Windows PowerShell writes UTF-16.
-    private static Encoding EncodingOf(byte[] content) => content switch
-    {
-        [0xFF, 0xFE, ..] or [not 0, 0, ..] => Encoding.Unicode,
-        [0xFE, 0xFF, ..] or [0, not 0, ..] => Encoding.BigEndianUnicode,
-        _ => Encoding.UTF8,
-    };
-
     private static bool IsMalformed(Exception e) => e is IOException or ArgumentException or InvalidCastException
         or InvalidOperationException or IndexOutOfRangeException or ArithmeticException or CryptoException or GeneralSecurityException
         or SecurityUtilityException;
 
     private void Add(byte[] content, ReadOnlySpan<char> text, char[] passphrase)
     {
+        IsDamaged = MisreadStart().IsMatch(text);
         if (text.Contains("-----BEGIN", StringComparison.Ordinal))
         {
             AddPem(text, passphrase);
@@ -150,6 +149,10 @@ internal sealed partial class PkiFile : IDisposable
 
     [GeneratedRegex("-----BEGIN [A-Z0-9 ]*CERTIFICATE-")]
     private static partial Regex CertificateStart();
+
+    // The start of a PEM block in UTF-16 that was read as UTF-8, or the reverse. Such a block would be lost silently.
+    [GeneratedRegex("-\0-\0B\0E\0G\0I\0N|\u2D2D\u2D2D[\u422D\u2D42\u4542\u4245]")]
+    private static partial Regex MisreadStart();
 
     // Active Directory Certificate Services labels a PKCS#7 chain as a CERTIFICATE.
     private static bool IsPkcs7(byte[] der)

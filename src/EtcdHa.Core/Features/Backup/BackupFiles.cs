@@ -319,7 +319,10 @@ internal sealed partial class BackupFiles(string snapshotPath)
     /// <summary>Returns null if the saved topology is missing.</summary>
     /// <exception cref="EtcdHaException">The topology is invalid, or from a newer version.</exception>
     public BackupTopology? ReadTopology()
-        => ReadText(TopologyIn(Folder), out _) is { } yaml ? BackupTopology.Read(yaml, TopologyIn(Folder)) : null;
+    {
+        string path = TopologyIn(Folder);
+        return ReadText(path, out _) is null ? null : BackupTopology.Read(WorkstationFile.Read(path), path);
+    }
 
     /// <summary>Returns null if the saved CA file is missing or unusable.</summary>
     public string? ReadCa() => ReadText(CaCertificatePath, out _);
