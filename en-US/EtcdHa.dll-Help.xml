@@ -7891,7 +7891,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Since</maml:name>
           <maml:description>
-            <maml:para>Returns only the entries from this time on. Specify a date and time, or an age such as 90s, 15m or 2d. A time without a time zone is in the time zone of this computer.</maml:para>
+            <maml:para>Returns only the entries from this time on. Specify an age such as 90s, 15m or 2d, or a date and time, either as yyyy-MM-dd HH:mm or in the format of your culture. A time without a time zone is in the time zone of this computer.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">DateTimeOffset</command:parameterValue>
           <dev:type>
@@ -8083,7 +8083,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Since</maml:name>
           <maml:description>
-            <maml:para>Returns only the entries from this time on. Specify a date and time, or an age such as 90s, 15m or 2d. A time without a time zone is in the time zone of this computer.</maml:para>
+            <maml:para>Returns only the entries from this time on. Specify an age such as 90s, 15m or 2d, or a date and time, either as yyyy-MM-dd HH:mm or in the format of your culture. A time without a time zone is in the time zone of this computer.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">DateTimeOffset</command:parameterValue>
           <dev:type>
@@ -8249,7 +8249,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Since</maml:name>
         <maml:description>
-          <maml:para>Returns only the entries from this time on. Specify a date and time, or an age such as 90s, 15m or 2d. A time without a time zone is in the time zone of this computer.</maml:para>
+          <maml:para>Returns only the entries from this time on. Specify an age such as 90s, 15m or 2d, or a date and time, either as yyyy-MM-dd HH:mm or in the format of your culture. A time without a time zone is in the time zone of this computer.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">DateTimeOffset</command:parameterValue>
         <dev:type>
@@ -17482,7 +17482,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet validates the member against the rules of kubeadm and etcd. It does not connect to the member's host. To create a topology, pipe the member definitions to New-EtcdTopology.</maml:para>
-      <maml:para>You can also create members from CSV rows that have the columns Name and Address: Import-Csv hosts.csv | New-EtcdMember. If a cell is empty, the corresponding parameter keeps its default value. To list several SANs in one cell, separate them with semicolons.</maml:para>
+      <maml:para>You can also create members from CSV rows that have the columns Name and Address: Import-Csv hosts.csv | New-EtcdMember. If a cell is empty, the corresponding parameter keeps its default value. To list several SANs in one cell, separate them with semicolons. Empty rows are skipped.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
