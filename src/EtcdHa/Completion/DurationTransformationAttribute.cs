@@ -24,8 +24,9 @@ public class DurationTransformationAttribute : ArgumentTransformationAttribute
             return inputData;
         }
 
-        // For a number that was typed as an argument, such as 1KB, ConvertTo<string> recovers the typed text.
-        string text = NumberText.WithUnit(value) ?? LanguagePrimitives.ConvertTo<string>(inputData).Trim();
+        // For a number that was typed as an argument, ConvertTo<string> recovers the typed text. The value of 1.5s is already rounded.
+        string typed = LanguagePrimitives.ConvertTo<string>(inputData).Trim();
+        string text = IsNumber(typed, out _) ? NumberText.WithUnit(value) ?? typed : typed;
         try
         {
             return Parse(text);
@@ -41,7 +42,7 @@ public class DurationTransformationAttribute : ArgumentTransformationAttribute
         if (IsNumber(text, out double seconds))
         {
             // Zero needs no unit, as in Go.
-            return BareIsSeconds || seconds == 0
+            return seconds == 0 || (BareIsSeconds && seconds > 0)
                 ? TimeSpan.FromSeconds(seconds)
                 : throw new ArgumentTransformationMetadataException($"'{text}' has no unit. {Forms}");
         }

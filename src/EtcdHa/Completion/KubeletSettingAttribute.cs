@@ -41,7 +41,7 @@ public sealed class KubeletSettingAttribute : ArgumentTransformationAttribute
         TimeSpan time => GoDuration.Format(time),
         string text => text,
         IEnumerable list => new JsonArray([.. list.Cast<object?>().Select(Node)]),
-        _ when NumberText.WithUnit(value) is { } duration => duration,
+        _ when NumberText.WithUnit(value) is not null => NumberText.Of(value),
         BigInteger or (IConvertible and not (char or Enum or DateTime)) => JsonNode.Parse(NumberText.Of(value)),
         var other => NumberText.Of(other),
     };

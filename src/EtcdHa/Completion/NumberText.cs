@@ -19,8 +19,14 @@ internal static class NumberText
         _ => null,
     };
 
-    public static string Of(object? value) => WithUnit(value) ?? value.Unwrapped() switch
+    /// <exception cref="ArgumentTransformationMetadataException">The value may be a fraction that was rounded to zero.</exception>
+    public static string Of(object? value) => value.Unwrapped() switch
     {
+        // Zero turns many settings off.
+        (short)0 => throw new ArgumentTransformationMetadataException(
+            "Without quotes, PowerShell rounds a duration such as 0.5s to 0s. Write the value in quotes."),
+        _ when WithUnit(value) is { } text => text,
+
         // 1.5PB is a double, whose default format has an exponent.
         double size when double.IsInteger(size) => size.ToString("F0", CultureInfo.InvariantCulture),
         var other => Convert.ToString(other, CultureInfo.InvariantCulture) ?? "",

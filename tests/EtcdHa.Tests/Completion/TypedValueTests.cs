@@ -45,6 +45,12 @@ public sealed class TypedValueTests() : CommandTest(typeof(TestParameterCommand)
         Assert.Equal(Enumerable.Repeat(expected, 6), values);
     }
 
+    [Theory]
+    [InlineData("-ExtraArgs @{ 'grpc-keepalive-timeout' = 0.5s }")]
+    [InlineData("-KubeletSettings @{ syncFrequency = 0.5s }")]
+    public void A_fraction_that_PowerShell_has_rounded_to_zero_is_refused(string argument)
+        => Wording.Mentions(Assert.Single(Session.Invoke($"{New} {argument}").Errors), "quotes");
+
     [Fact]
     public void Days_and_seconds_without_quotes_give_the_same_warning_as_with_quotes()
     {

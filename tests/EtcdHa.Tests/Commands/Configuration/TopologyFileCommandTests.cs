@@ -163,12 +163,10 @@ public sealed class TopologyFileCommandTests : CommandTest
     }
 
     [Fact]
-    public void A_name_with_brackets_is_literal_with_LiteralPath_or_a_piped_file()
+    public void A_name_with_brackets_is_literal_with_Path_LiteralPath_or_a_piped_file()
     {
         Folder.Write("etcd[1].yaml", HandWritten);
-        Assert.Equal(
-            "PathNotFound,EtcdHa.Commands.ImportEtcdTopologyCommand",
-            Assert.Single(Session.Invoke("Import-EtcdTopology './etcd[1].yaml'").Errors).FullyQualifiedErrorId);
+        Assert.Single(All<EtcdTopology>("Import-EtcdTopology './etcd[1].yaml'"));
         Assert.Single(All<EtcdTopology>("Import-EtcdTopology -LiteralPath './etcd[1].yaml'"));
         Assert.Single(All<EtcdTopology>("$ExecutionContext.InvokeProvider.ChildItem.Get('.', $false) | Import-EtcdTopology"));
     }
