@@ -8,14 +8,14 @@ internal static class BackupScheduleFields
 {
     private const string TimeFormat = @"hh\:mm";
 
-    public static readonly FieldTable<EtcdBackupCopySettings> Copy = new FieldTable<EtcdBackupCopySettings>(new())
+    public static readonly FieldTable<EtcdBackupCopySettings> Copy = new FieldTable<EtcdBackupCopySettings>(() => new())
         .RequiredText("command", c => c.Command, (c, v) => c with { Command = v })
         .Text("credentialsFile", c => c.CredentialsFile, (c, v) => c with { CredentialsFile = v })
         .Duration("timeout", c => c.Timeout, (c, v) => c with { Timeout = v })
         .Text("encryptionCertificate", c => c.EncryptionCertificate, (c, v) => c with { EncryptionCertificate = v })
         .Flag("allowUnencrypted", c => c.AllowUnencrypted, (c, v) => c with { AllowUnencrypted = v });
 
-    public static readonly FieldTable<EtcdBackupScheduleSettings> Schedule = new FieldTable<EtcdBackupScheduleSettings>(new())
+    public static readonly FieldTable<EtcdBackupScheduleSettings> Schedule = new FieldTable<EtcdBackupScheduleSettings>(() => new())
         .Duration("interval", s => s.Interval, (s, v) => s with { Interval = v }).AlwaysWritten()
         .Custom("timeOfDay", s => s.TimeOfDay, (s, map) => s with { TimeOfDay = ReadTimeOfDay(map) }, WriteTimeOfDay)
         .Number("keepLast", s => s.KeepLast, (s, v) => s with { KeepLast = v }).AlwaysWritten()

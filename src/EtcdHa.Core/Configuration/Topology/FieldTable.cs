@@ -6,20 +6,24 @@ namespace EtcdHa.Core.Configuration.Topology;
 /// The fields of one mapping in the topology file, in the order in which they are written. A row has the field's kind, its YAML name, a
 /// getter and a setter. The known names, the reader and the writer follow from the rows.
 /// </summary>
-/// <param name="defaults">Supplies the value of an absent field. A field that has this value is not written.</param>
+/// <param name="create">
+/// Supplies the value of an absent field. A field that has this value is not written. Each result must be new, because PowerShell lets
+/// users change a record in place.
+/// </param>
 /// <param name="listed">The fields that the error for an unknown field lists first. The others follow in the order of the rows.</param>
 /// <param name="checkedFirst">The fields that are read first, so that their errors come first.</param>
-internal sealed class FieldTable<T>(T defaults, string[]? listed = null, string[]? checkedFirst = null)
+internal sealed class FieldTable<T>(Func<T> create, string[]? listed = null, string[]? checkedFirst = null)
     where T : class
 {
     private readonly OrderedDictionary<string, Row> _rows = [];
+    private readonly T _defaults = create();
 
     public string[] Names => [.. (listed ?? []).Union(_rows.Keys)];
 
     /// <param name="map">A reader that was created with <see cref="Names"/>.</param>
     public T Read(YamlMapReader map)
     {
-        T owner = defaults;
+        T owner = create();
         foreach (string name in (checkedFirst ?? []).Union(_rows.Keys))
         {
             owner = _rows[name].Read(owner, map);
@@ -104,7 +108,7 @@ internal sealed class FieldTable<T>(T defaults, string[]? listed = null, string[
     public FieldTable<T> Custom<TValue>(
         string name, Func<T, TValue> get, Func<T, YamlMapReader, T> read, Action<YamlLines, int, TValue> write)
     {
-        _rows.Add(name, new(read, (yaml, column, owner) => write(yaml, column, get(owner)), owner => Equals(get(owner), get(defaults))));
+        _rows.Add(name, new(read, (yaml, column, owner) => write(yaml, column, get(owner)), owner => Equals(get(owner), get(_defaults))));
         return this;
     }
 

@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Configuration.Topology;
 /// <summary>Reads, writes and validates the <c>kubelet</c> field of a topology or a member.</summary>
 internal static partial class KubeletFields
 {
-    public static readonly FieldTable<EtcdKubeletOptions> Table = new FieldTable<EtcdKubeletOptions>(new())
+    public static readonly FieldTable<EtcdKubeletOptions> Table = new FieldTable<EtcdKubeletOptions>(() => new())
         .Text("dropInPath", k => k.DropInPath, (k, v) => k with { DropInPath = v })
         .Text("configPath", k => k.ConfigPath, (k, v) => k with { ConfigPath = v })
         .Choice("generation", k => k.Generation, (k, v) => k with { Generation = v })

@@ -5,10 +5,11 @@ namespace EtcdHa.Core.Configuration.Topology;
 /// <summary>The fields of the topology's <c>ssh</c>, and those of an SSH target: a member, a control plane host or a jump host.</summary>
 internal static class SshFields
 {
-    public static readonly FieldTable<EtcdSshSettings> Settings = new FieldTable<EtcdSshSettings>(new()).LoginOptions().SessionOptions();
+    public static readonly FieldTable<EtcdSshSettings> Settings =
+        new FieldTable<EtcdSshSettings>(() => new()).LoginOptions().SessionOptions();
 
     public static readonly FieldTable<EtcdSshTarget> Target =
-        new FieldTable<EtcdSshTarget>(new("", null, null), ["host", .. Settings.Names], ["host", "hostKeyFingerprint", "configFile"])
+        new FieldTable<EtcdSshTarget>(() => new("", null, null), ["host", .. Settings.Names], ["host", "hostKeyFingerprint", "configFile"])
         .RequiredText("host", s => s.Host, (s, v) => s with { Host = v })
         .LoginOptions()
         .Text("hostKeyFingerprint", s => s.HostKeyFingerprint, (s, v) => s with { HostKeyFingerprint = v })

@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Configuration.Topology;
 internal static class TopologyFields
 {
     // A file without initialClusterToken gets a generated token.
-    private static readonly EtcdTopology Defaults = new() { Members = [], KubernetesVersion = "", InitialClusterTokenGenerated = true };
+    private static EtcdTopology Defaults() => new() { Members = [], KubernetesVersion = "", InitialClusterTokenGenerated = true };
 
     public static readonly FieldTable<EtcdTopology> Topology =
         new FieldTable<EtcdTopology>(Defaults, ErrorOrder.TopologyListed, ErrorOrder.TopologyChecked)
@@ -56,7 +56,7 @@ internal static class TopologyFields
         .Custom("members", t => t.Members, (t, map) => t with { Members = ReadMembers(map) }, WriteMembers).AlwaysWritten();
 
     public static readonly FieldTable<EtcdMember> Member =
-        new FieldTable<EtcdMember>(new("", ""), ErrorOrder.MemberListed, ErrorOrder.MemberChecked)
+        new FieldTable<EtcdMember>(() => new("", ""), ErrorOrder.MemberListed, ErrorOrder.MemberChecked)
         .RequiredText("name", m => m.Name, (m, v) => m with { Name = v })
         .RequiredText("address", m => m.Address, (m, v) => m with { Address = v })
         .Text("dnsName", m => m.DnsName, (m, v) => m with { DnsName = v })
