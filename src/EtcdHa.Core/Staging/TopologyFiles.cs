@@ -11,7 +11,22 @@ internal static class TopologyFiles
     /// <summary>Reads a topology file. Relative paths in the file are resolved against the file's folder.</summary>
     /// <exception cref="EtcdTopologyException">The file is not a valid topology, and the error gives the line and column of the problem. If
     /// the file cannot be read at all, the error ID is <c>TopologyFileUnreadable</c>.</exception>
-    public static EtcdTopology Load(string path) => At(path, TopologyFile.Read(WorkstationFile.Read(path), path));
+    public static EtcdTopology Load(string path) => Parse(WorkstationFile.Read(path), path);
+
+    /// <summary>Checks whether a topology's file has got nothing since it was read, apart from what an export keeps.</summary>
+    /// <param name="file">The file's present topology.</param>
+    public static bool IsUnchangedSince(EtcdTopology topology, EtcdTopology file)
+    {
+        if (topology is not { Path: { } path, FileText: { } text } || path != file.Path)
+        {
+            return false;
+        }
+
+        EtcdTopology then = TopologyResolver.ResolveExported(TopologyRules.Validate(Parse(text, path)).Topology, file);
+        return TopologyFile.Write(Exported(then)) == TopologyFile.Write(Exported(file));
+    }
+
+    private static EtcdTopology Parse(string text, string path) => At(path, TopologyFile.Read(text, path)) with { FileText = text };
 
     // Sets the topology's Path, and resolves its relative paths against the file's folder.
     private static EtcdTopology At(string path, EtcdTopology topology)
@@ -178,7 +193,10 @@ internal static class TopologyFiles
             {
                 throw new EtcdStagingException(EtcdError.FileAlreadyExists, path)
                 {
-                    Advice = "Specify another -Path, or use -Force to update the file. A file for the same cluster keeps its identity.",
+                    Advice = topology.Path == path
+                        ? "The file has changed since the variable was read. Read it again with Import-EtcdTopology, and repeat your "
+                            + "change. -Force would undo the file's changes."
+                        : "Specify another -Path, or use -Force to update the file. A file for the same cluster keeps its identity.",
                 };
             }
 

@@ -22,6 +22,7 @@ public sealed record EtcdTopology : ICompactJson
     public const string NoCaKeyHost = "none";
 
     private string? _path;
+    private Uncompared _fileText;
 
     /// <summary>The display name of the cluster; if null, the member names are shown. Nothing on the hosts depends on this name.</summary>
     public string? Name { get; init; }
@@ -220,10 +221,21 @@ public sealed record EtcdTopology : ICompactJson
     /// </summary>
     internal string? KeptStagingPath { get; set; }
 
+    /// <summary>The text of <see cref="Path"/> when the topology was read or last exported; null if it has no file.</summary>
+    internal string? FileText { get => _fileText.Value; set => _fileText = new(value); }
+
     // The only change in place: the operator's variable holds this object, and a cmdlet cannot replace it.
     internal void Bind(string path, string? stagingPath)
     {
         _path = path;
         KeptStagingPath = stagingPath;
+    }
+
+    // A comment in the file must not make two topologies unequal.
+    private readonly record struct Uncompared(string? Value)
+    {
+        public bool Equals(Uncompared other) => true;
+
+        public override int GetHashCode() => 0;
     }
 }

@@ -25,7 +25,13 @@ internal static class SessionTypes
             return;
         }
 
-        List<TypeData> types = [new(typeof(EtcdTopology).FullName) { TypeConverter = typeof(TopologyConverter) }];
+        List<TypeData> types = [];
+        foreach (Type adapted in TopologyAdapter.Cmdlets.Keys)
+        {
+            Type? converter = adapted == typeof(EtcdTopology) ? typeof(TopologyConverter) : null;
+            types.Add(new(adapted.FullName) { TypeAdapter = typeof(TopologyAdapter), TypeConverter = converter });
+        }
+
         foreach (Type item in ListItems)
         {
             Type list = typeof(IReadOnlyList<>).MakeGenericType(item);

@@ -14,8 +14,9 @@ namespace EtcdHa.Commands;
 /// the defaults, and no secrets. The same topology always produces the same file.</para>
 /// <para>Unless you use -NoSchema, the cmdlet also writes the JSON schema etcd-topology.schema.json to the same folder. Text editors can
 /// use the schema to validate the YAML file.</para>
-/// <para>If the YAML file already exists and describes the same topology, it is not changed. If the file describes a different topology,
-/// use -Force to update it. The cmdlet then edits the file in place and keeps the file's comments and line endings.</para>
+/// <para>If the YAML file already exists and describes the same topology, it is not changed. A changed variable updates its own file,
+/// unless that file has changed too. To update any other file, use -Force. The cmdlet edits the file in place, and keeps its comments and
+/// line endings.</para>
 /// <para>If the file describes the same cluster, it keeps what commands have recorded and the topology lacks: the cluster's ID, UID and
 /// token, the CA key host, the control plane hosts and the backup schedule. If -Force replaces the identity, a warning shows the old
 /// one. To build a new cluster on the same hosts, use Uninstall-EtcdCluster -ForgetIdentity.</para>
@@ -28,6 +29,12 @@ namespace EtcdHa.Commands;
 /// <summary>Write a topology file</summary>
 /// <code>New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 | Export-EtcdTopology ./etcd.yaml</code>
 /// <para>Writes the file. Add -Force to update an existing file that describes another topology.</para>
+/// </example>
+/// <example>
+/// <summary>Change a setting</summary>
+/// <code>$topology = Import-EtcdTopology ./etcd.yaml; $topology.ExtraArgs['quota-backend-bytes'] = 8GB;
+/// $topology | Export-EtcdTopology ./etcd.yaml</code>
+/// <para>The properties take the same values as the parameters of New-EtcdTopology. Install-EtcdCluster then applies the change.</para>
 /// </example>
 [Cmdlet(VerbsData.Export, "EtcdTopology", SupportsShouldProcess = true)]
 [OutputType(typeof(FileInfo))]
@@ -78,15 +85,22 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             var used = new StagingFolder(FilePaths.New(this, MemberCommand.DefaultStagingOf(Topology)));
             EtcdTopology? staged = WithStagedRecords(topology, used, file);
             topology = staged ?? topology;
-            TopologyFiles.Export(topology, file, withSchema: !NoSchema, Force);
+            bool isOwnEdit = old is not null && TopologyFiles.IsUnchangedSince(Topology, old);
+            TopologyFiles.Export(topology, file, withSchema: !NoSchema, Force || isOwnEdit);
 
             string beside = MemberCommand.StagingFolderAt(file);
             bool hasOnlyCa = !File.Exists(used.TopologyPath) && File.Exists(used.CaCertificatePath) && !Directory.Exists(beside);
             string? kept = (staged is not null || hasOnlyCa) && used.Path != beside ? used.Path : null;
             bool binds = !File.Exists(Topology.Path) || StagedTopology.IsFileOf(Topology);
+            EtcdTopology variable = TopologyTransformationAttribute.ResultsOf(Topology)?.Topology ?? Topology;
             if (binds)
             {
-                (TopologyTransformationAttribute.ResultsOf(Topology)?.Topology ?? Topology).Bind(file, kept);
+                variable.Bind(file, kept);
+            }
+
+            if (variable.Path == file)
+            {
+                variable.FileText = TopologyFiles.Load(file).FileText;
             }
 
             WarnAboutIdentity(old, topology);

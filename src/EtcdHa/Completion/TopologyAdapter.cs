@@ -1,0 +1,114 @@
+using System.Collections;
+using System.Collections.ObjectModel;
+using System.Globalization;
+using System.Reflection;
+using EtcdHa.Commands;
+using EtcdHa.Core.Features.Install;
+
+namespace EtcdHa.Completion;
+
+/// <summary>
+/// Lets the properties of a topology variable take the same values as the parameters of New-EtcdTopology and New-EtcdMember, as in
+/// <c>$topology.ExtraArgs = @{ 'quota-backend-bytes' = 8GB }</c>. PowerShell itself handles the other properties, and lists all.
+/// </summary>
+public sealed class TopologyAdapter : PSPropertyAdapter
+{
+    private const BindingFlags AnyCase = BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase;
+
+    /// <summary>The types whose properties are adapted, with the cmdlets that create them.</summary>
+    internal static IReadOnlyDictionary<Type, Type> Cmdlets { get; } = new Dictionary<Type, Type>
+    {
+        [typeof(EtcdTopology)] = typeof(NewEtcdTopologyCommand),
+        [typeof(EtcdKubeletOptions)] = typeof(NewEtcdTopologyCommand),
+        [typeof(EtcdMember)] = typeof(NewEtcdMemberCommand),
+    };
+
+    /// <inheritdoc/>
+    public override Collection<PSAdaptedProperty> GetProperties(object baseObject) => [];
+
+    /// <inheritdoc/>
+    public override PSAdaptedProperty? GetProperty(object baseObject, string propertyName)
+    {
+        ArgumentNullException.ThrowIfNull(baseObject);
+        PropertyInfo? property = baseObject.GetType().GetProperty(propertyName, AnyCase);
+        return property is { CanWrite: true } && TransformationsOf(property).Any() ? new(property.Name, property) : null;
+    }
+
+    /// <inheritdoc/>
+    public override bool IsSettable(PSAdaptedProperty adaptedProperty) => true;
+
+    /// <inheritdoc/>
+    public override bool IsGettable(PSAdaptedProperty adaptedProperty) => true;
+
+    /// <inheritdoc/>
+    public override string GetPropertyTypeName(PSAdaptedProperty adaptedProperty) => PropertyOf(adaptedProperty).PropertyType.FullName!;
+
+    /// <inheritdoc/>
+    public override object? GetPropertyValue(PSAdaptedProperty adaptedProperty)
+    {
+        PropertyInfo property = PropertyOf(adaptedProperty);
+        object owner = adaptedProperty.BaseObject;
+        return property.GetValue(owner) switch
+        {
+            IReadOnlyList<EtcdNameValue> => new NamedValues<EtcdNameValue>(owner, property, flag => new(flag.Name, flag.Value)),
+            IReadOnlyList<EtcdEnvironmentVariable> => new NamedValues<EtcdEnvironmentVariable>(owner, property, v => new(v.Name, v.Value)),
+            var other => other,
+        };
+    }
+
+    /// <inheritdoc/>
+    public override void SetPropertyValue(PSAdaptedProperty adaptedProperty, object? value)
+    {
+        PropertyInfo property = PropertyOf(adaptedProperty);
+        property.SetValue(adaptedProperty.BaseObject, Convert(property, value));
+    }
+
+    /// <summary>Converts a value as the property's parameter would.</summary>
+    internal static object? Convert(PropertyInfo property, object? value)
+    {
+        var engine = (EngineIntrinsics)ScriptBlock.Create("$ExecutionContext").InvokeReturnAsIs().Unwrapped()!;
+        foreach (ArgumentTransformationAttribute transformation in TransformationsOf(property))
+        {
+            value = transformation.Transform(engine, value);
+        }
+
+        if (property.Name == nameof(EtcdKubeletOptions.Settings) && value.Unwrapped() is IDictionary settings)
+        {
+            return KubeletSettingAttribute.Text(settings);
+        }
+
+        if (property.Name is nameof(EtcdTopology.ExtraArgs) or nameof(EtcdTopology.ExtraEnvs))
+        {
+            value ??= Array.Empty<object>();
+        }
+
+        object? converted = value is null ? null : LanguagePrimitives.ConvertTo(value, property.PropertyType, CultureInfo.InvariantCulture);
+        if (converted is not IReadOnlyList<EtcdMember> members)
+        {
+            return converted;
+        }
+
+        if (members.Select(MemberRowsAttribute.RefusalOf).FirstOrDefault(refusal => refusal is not null) is { } refused)
+        {
+            throw refused;
+        }
+
+        return MemberAddresses.Resolve([.. members.Where(member => !ReferenceEquals(member, MemberRowsAttribute.Blank))]);
+    }
+
+    private static PropertyInfo PropertyOf(PSAdaptedProperty adapted) => (PropertyInfo)adapted.Tag;
+
+    private static IEnumerable<ArgumentTransformationAttribute> TransformationsOf(PropertyInfo property)
+    {
+        string parameter = (property.DeclaringType!.Name, property.Name) switch
+        {
+            (_, nameof(EtcdTopology.Members)) => nameof(NewEtcdTopologyCommand.Member),
+            (_, nameof(EtcdKubeletOptions.Settings)) => nameof(NewEtcdTopologyCommand.KubeletSettings),
+            (nameof(EtcdMember), nameof(EtcdMember.Ssh)) => nameof(NewEtcdMemberCommand.SshTarget),
+            _ => property.Name,
+        };
+        IEnumerable<ArgumentTransformationAttribute> all =
+            Cmdlets[property.DeclaringType].GetProperty(parameter)?.GetCustomAttributes<ArgumentTransformationAttribute>() ?? [];
+        return all.Where(transformation => transformation is not CsvCellAttribute);
+    }
+}
