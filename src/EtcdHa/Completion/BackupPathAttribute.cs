@@ -6,7 +6,7 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class BackupPathAttribute : ArgumentTransformationAttribute
 {
-    private static readonly ConditionalWeakTable<string, EtcdBackup> Converted = [];
+    private static readonly ConditionalWeakTable<string, object> Converted = [];
 
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
@@ -17,12 +17,12 @@ public sealed class BackupPathAttribute : ArgumentTransformationAttribute
 
     private static object? Convert(object? item)
     {
-        if (item.Unwrapped() is not EtcdBackup backup)
+        if (item.Unwrapped() is not ((EtcdBackup or EtcdScheduledBackup) and var backup))
         {
             return item;
         }
 
-        string copy = new(backup.Path);
+        string copy = new(backup.ToString());
         Converted.Add(copy, backup);
         return copy;
     }

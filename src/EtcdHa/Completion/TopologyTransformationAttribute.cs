@@ -73,7 +73,9 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
 
         EarlierResults? results = EarlierResults.Of(inputData);
         object? member = results?.Members?.FirstOrDefault() ?? (inputData as PSObject)?.Properties["Member"]?.Value;
-        if (RefusesMemberResults && member is not null)
+
+        // The member of a backup is only the place where it is kept.
+        if (RefusesMemberResults && member is not null && inputData.Unwrapped() is not EtcdScheduledBackup)
         {
             throw new EtcdTopologyException(EtcdError.MemberResultNotAllowed, member);
         }

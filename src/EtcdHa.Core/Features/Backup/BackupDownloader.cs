@@ -17,27 +17,31 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
 {
     private readonly BackupInspector _inspector = new(context);
 
-    /// <summary>The path on the hosts of the only copy to download; null for the newest backups.</summary>
-    public string? Source { get; init; }
+    /// <summary>The paths on the hosts of the only copies to download; empty for the newest backups.</summary>
+    public IReadOnlyCollection<string> Paths { get; init; } = [];
 
-    /// <summary>Downloads <see cref="Source"/> from each host on which it is an <see cref="OtherDatabase"/>, and verifies it.</summary>
+    /// <summary>Downloads and verifies each of <see cref="Paths"/> that is an <see cref="OtherDatabase"/> on a host.</summary>
     public async Task<IReadOnlyList<EtcdSnapshot>> DownloadDatabasesAsync(string folder, CancellationToken cancellationToken)
     {
         ConcurrentBag<EtcdSnapshot> downloaded = [];
-        await context.ForEachHostAsync(Source is null ? [] : sources, DownloadAsync, cancellationToken);
+        foreach (string remote in Paths.Where(path => !path.StartsWith(BackupScript.Folder + "/", StringComparison.Ordinal)))
+        {
+            await context.ForEachHostAsync(sources, (member, token) => DownloadAsync(member, remote, token), cancellationToken);
+        }
+
         return [.. downloaded];
 
-        async Task DownloadAsync(EtcdMember member, CancellationToken token)
+        async Task DownloadAsync(EtcdMember member, string remote, CancellationToken token)
         {
             HostSession session = await context.Hosts.OpenUnlessSilentAsync(member, token);
-            if (!(await session.QueryAsync(OtherDatabase.Query(context.Topology, member), token)).Any(other => other.Path == Source))
+            if (!(await session.QueryAsync(OtherDatabase.Query(context.Topology, member), token)).Any(other => other.Path == remote))
             {
                 return;
             }
 
-            DataPosition? position = await HostDatabase.PositionAsync(context.Hosts, member, Source!, token);
-            string path = Path.Combine(folder, OtherDatabase.FileName(member, Source!, position?.Revision));
-            RemoteFile source = await RemoteFile.OpenAsync(session, Source!, token);
+            DataPosition? position = await HostDatabase.PositionAsync(context.Hosts, member, remote, token);
+            string path = Path.Combine(folder, OtherDatabase.FileName(member, remote, position?.Revision));
+            RemoteFile source = await RemoteFile.OpenAsync(session, remote, token);
             await SnapshotFile.WriteAsync(
                 path, file => source.DownloadAsync(file, bytes => ReportProgress(member, bytes, source), token),
                 part => Task.Run(() => downloaded.Add(SnapshotVerifier.Read(part, token) with { Path = path }), token),
@@ -59,7 +63,7 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
     {
         HostBackups listed = await HostBackups.ReadAsync(context, sources, cancellationToken);
         (EtcdMember Member, ScheduledBackup Backup)[] newest =
-            [.. listed.Newest.DistinctBy(f => f.Backup.Path).Where(f => Source is null || f.Backup.Path == Source)];
+            [.. listed.Newest.DistinctBy(f => f.Backup.Path).Where(f => Paths.Count == 0 || Paths.Contains(f.Backup.Path))];
         EtcdHostException[] unread = listed.Unread;
         string? current = listed.CurrentClusterId;
         if (newest.Length == 0 && unread.Length > 0)
@@ -72,9 +76,9 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
             context.Events.Warning($"A newer backup may exist. {error.Message}");
         }
 
-        if (newest.Length == 0 && Source is not null)
+        if (Paths.Except(newest.Select(f => f.Backup.Path)).FirstOrDefault() is { } missing)
         {
-            throw new EtcdClusterException(EtcdError.DataCopyNotFound, Source, string.Join(", ", sources)) { Subject = context.Topology };
+            throw new EtcdClusterException(EtcdError.DataCopyNotFound, missing, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
         if (newest.Length == 0)
@@ -105,7 +109,7 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
 
         foreach ((EtcdMember member, ScheduledBackup backup) in newest)
         {
-            if (verified >= count && backup != last)
+            if (Paths.Count == 0 && verified >= count && backup != last)
             {
                 continue;
             }

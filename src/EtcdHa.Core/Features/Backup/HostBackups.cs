@@ -1,13 +1,16 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Queries;
 using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Backup;
 
 /// <summary>The scheduled backups that the hosts have.</summary>
-internal sealed class HostBackups(EtcdTopology topology, IReadOnlyList<(EtcdMember Member, BackupTimerState Host)> found)
+internal sealed class HostBackups(
+    EtcdTopology topology, IReadOnlyList<(EtcdMember Member, BackupTimerState Host, ILookup<string, long> Sizes)> found)
 {
     private readonly ClusterIdentity _own = ClusterIdentity.Of(topology);
 
@@ -37,13 +40,44 @@ internal sealed class HostBackups(EtcdTopology topology, IReadOnlyList<(EtcdMemb
     public static async Task<HostBackups> ReadAsync(
         ClusterContext context, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
-        var found = new ConcurrentBag<(EtcdMember Member, BackupTimerState Host)>();
+        var found = new ConcurrentBag<(EtcdMember Member, BackupTimerState Host, ILookup<string, long> Sizes)>();
         await context.ForEachHostAsync(members, async (member, token) =>
         {
             HostSession session = await context.Hosts.OpenUnlessSilentAsync(member, token);
-            found.Add((member, await session.QueryAsync(BackupTimerState.Query(context.Topology, member), token)));
+            HostQuery<BackupTimerState> timer = BackupTimerState.Query(context.Topology, member);
+            HostAnswer answer = await session.QueryAsync([timer, ScheduledBackup.SizeQuery], token);
+            found.Add((member, answer.Of(timer), answer.Of(ScheduledBackup.SizeQuery)));
         }, cancellationToken);
-        return new(context.Topology, [.. found]);
+        return new(context.Topology, [.. found.OrderBy(host => host.Member.Name, StringComparer.Ordinal)]);
+    }
+
+    /// <summary>Returns <see cref="Newest"/> for the pipeline.</summary>
+    public IEnumerable<EtcdScheduledBackup> Describe(string stagingPath)
+    {
+        foreach ((EtcdMember member, ScheduledBackup backup) in Newest)
+        {
+            long? length = found.First(host => host.Member == member).Sizes[backup.Path].Max(size => (long?)size);
+
+            // The timer writes the description only after it has verified the checksum, which follows the database's whole pages.
+            bool isVerified = backup.HasUidKey is not null && length % 512 == SHA256.HashSizeInBytes;
+            bool isOwn = ClusterOf(backup) == _own.Name;
+            yield return new()
+            {
+                Topology = topology,
+                StagingPath = stagingPath,
+                Cluster = isOwn ? $"{topology}" : $"not known to be {topology} (cluster ID {backup.ClusterId})",
+                Time = backup.Time,
+                Revision = backup.Revision,
+                Member = member,
+                Source = TerminalText.Line(backup.Path, TerminalText.MaxSentence),
+                Length = length,
+                IsVerified = isVerified,
+                HasLeader = backup.HasLeader,
+                ClusterId = backup.ClusterId,
+                ClusterUid = backup.Uid,
+                Timeline = backup.Timeline.ToString(),
+            };
+        }
     }
 
     public string ClusterOf(ScheduledBackup backup)

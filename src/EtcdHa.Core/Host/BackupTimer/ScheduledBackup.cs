@@ -35,6 +35,11 @@ internal sealed partial record ScheduledBackup(string Path, string ClusterId, Da
 
     public Timeline Timeline { get; init; } = new(ClusterId);
 
+    /// <summary>The sizes of the backups in bytes, by path. This query starts a program, which the status avoids.</summary>
+    public static HostQuery<ILookup<string, long>> SizeQuery { get; } = new(
+        $"stat -L -c 'backup-size|%s|%n' -- {BackupScript.Folder}/*.db 2>/dev/null || :\n",
+        answer => answer.Rows("backup-size", 2).ToLookup(row => row[1], row => long.TryParse(row[0], out long size) ? size : 0));
+
     private static ScheduledBackup? Parse(string path, string[] info)
     {
         GroupCollection name = Name().Match(path).Groups;

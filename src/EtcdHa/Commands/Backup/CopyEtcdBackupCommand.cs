@@ -26,14 +26,15 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Download older backups after an accidental deletion</summary>
-/// <code>Copy-EtcdBackup ./etcd.yaml ./backups -Newest 100</code>
-/// <para>Downloads up to 100 backups from the hosts, newest first.</para>
+/// <code>Get-EtcdBackup ./etcd.yaml | Where-Object Time -gt (Get-Date).AddDays(-1) | Copy-EtcdBackup ./backups</code>
+/// <para>Downloads the backups of the last 24 hours. Copy-EtcdBackup -Newest 100 would download up to 100, newest first.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Copy, "EtcdBackup", SupportsShouldProcess = true,
     DefaultParameterSetName = TopologyFirst)]
 [OutputType(typeof(EtcdBackup), typeof(EtcdSnapshot))]
 public sealed class CopyEtcdBackupCommand : ClusterCommand
 {
+    private readonly List<(string StagingPath, string Source)> _sources = [];
     private string _folder = "";
 
     /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
@@ -55,33 +56,36 @@ public sealed class CopyEtcdBackupCommand : ClusterCommand
 
     /// <summary>
     /// Downloads only this copy. Specify its path on the host, as Get-EtcdCluster lists it: a scheduled backup, or a database that etcd
-    /// does not use, such as /var/lib/etcd.bak/member/snap/db. Such a database is saved as a snapshot without a checksum.
+    /// does not use, such as /var/lib/etcd.bak/member/snap/db. Such a database is saved as a snapshot without a checksum. The results of
+    /// Get-EtcdBackup supply this parameter.
     /// </summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the newest scheduled backups")]
+    [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "the newest scheduled backups")]
     public string? Source { get; set; }
 
     private protected override string Activity => "Copying backups";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override void Begin()
+    private protected override void Begin() => this.Require(Path, () => _folder = FilePaths.New(this, Path));
+
+    private protected override void Collect()
     {
         if (Source is not null)
         {
             this.RefuseParameter(nameof(Newest), "with -Source, which names one copy");
+            _sources.Add((FilePaths.New(this, StagingPath ?? DefaultStagingOf(Topology)), Source));
         }
-
-        this.Require(Path, () => _folder = FilePaths.New(this, Path));
     }
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        if (!await cluster.Pipeline.ShouldProcessAsync(
-            _folder, $"Download {Source ?? "the newest scheduled backups"} of {cluster.Topology}"))
+        string[] paths = [.. _sources.Where(one => one.StagingPath == cluster.StagingPath).Select(one => one.Source).Distinct()];
+        string wanted = paths.Length == 0 ? "the newest scheduled backups" : string.Join(", ", paths);
+        if (!await cluster.Pipeline.ShouldProcessAsync(_folder, $"Download {wanted} of {cluster.Topology}"))
         {
             return;
         }
 
-        var downloader = new BackupDownloader(cluster.Context, cluster.Members) { Source = Source };
+        var downloader = new BackupDownloader(cluster.Context, cluster.Members) { Paths = paths };
         IReadOnlyList<EtcdSnapshot> databases = await downloader.DownloadDatabasesAsync(_folder, cancellationToken);
         cluster.Pipeline.WriteObjects(databases);
         if (databases.Count == 0)

@@ -1,12 +1,17 @@
 using EtcdHa.Completion;
+using EtcdHa.Core.Configuration.Text;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Lists the backups in a folder, newest first. Shows each backup's cluster, and whether it is verified and complete.</summary>
+/// <summary>Lists the backups on a cluster's hosts or in a folder, newest first, and shows whether they are verified.</summary>
 /// <remarks>
-/// <para>The cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of the backup's files.
+/// <para>With a topology, the cmdlet lists the scheduled backups on the hosts. It downloads nothing, and also works if etcd is down. Pipe
+/// the results to Copy-EtcdBackup, or one result to Restore-EtcdCluster. A host that cannot be searched gets an error. Without arguments,
+/// the cmdlet lists the current location, or else the hosts of ./etcd.yaml if that location has no backups.</para>
+/// <para>In a folder, the cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of its files.
 /// Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</para>
 /// <para>If a backup's metadata is damaged or from a newer version of EtcdHa, the backup is listed last, with a warning. Its Problem
 /// property has the reason.</para>
@@ -15,8 +20,14 @@ namespace EtcdHa.Commands;
 /// cluster come last. To restore the cluster's own newest data, give Restore-EtcdCluster the folder.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
+/// <parameter name="Member">The members whose hosts are searched.</parameter>
 /// <example>
-/// <summary>List backups</summary>
+/// <summary>List the restore points on the hosts</summary>
+/// <code>Get-EtcdBackup ./etcd.yaml</code>
+/// <para>Returns one row for each scheduled backup.</para>
+/// </example>
+/// <example>
+/// <summary>List the backups in a folder</summary>
 /// <code>Get-EtcdBackup ./backups</code>
 /// <para>Returns one row for each backup.</para>
 /// </example>
@@ -25,27 +36,71 @@ namespace EtcdHa.Commands;
 /// <code>[bool](Get-EtcdBackup ./backups | Where-Object { $_.IsVerified -and $_.Time -gt (Get-Date).Date })</code>
 /// <para>Returns a Boolean that you can use for monitoring.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdBackup")]
-[OutputType(typeof(EtcdBackup))]
-public sealed class GetEtcdBackupCommand : PSCmdlet
+[Cmdlet(VerbsCommon.Get, "EtcdBackup", DefaultParameterSetName = nameof(Path))]
+[OutputType(typeof(EtcdBackup), ParameterSetName = [nameof(Path)])]
+[OutputType(typeof(EtcdScheduledBackup), ParameterSetName = [nameof(Topology)])]
+public sealed class GetEtcdBackupCommand : ClusterCommand
 {
+    /// <summary>The topology whose hosts are searched, the path of its file, or a result that contains the topology.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = nameof(Topology))]
+    [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
+    public override EtcdTopology Topology { get; set; } = null!;
+
     /// <summary>The backup folders. Wildcards are allowed. The default is the current location.</summary>
-    [Parameter(Position = 0, ValueFromPipeline = true)]
+    [Parameter(Position = 0, ValueFromPipeline = true, ParameterSetName = nameof(Path))]
     [Alias("BackupPath"), BackupPath, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the current location")]
     public string[] Path { get; set; } = ["."];
+
+    private protected override string Activity => "Listing the backups";
+
+    private protected override StagingUse Staging => StagingUse.IfPresent;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        if (ParameterSetName == nameof(Topology) || IsInFolderOfCluster())
+        {
+            base.ProcessRecord();
+            return;
+        }
+
         foreach (string path in Path)
         {
             this.Attempt(path, () =>
             {
-                foreach (string folder in FilePaths.Existing(this, path, literal: Directory.Exists(FilePaths.New(this, path))))
+                foreach (string folder in FilePaths.Existing(this, path, literal: false))
                 {
                     WriteObject(BackupListing.Read(folder, WriteWarning), enumerateCollection: true);
                 }
             });
         }
+    }
+
+    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    {
+        HostBackups found = await HostBackups.ReadAsync(cluster.Context, cluster.Members, cancellationToken);
+        foreach (EtcdHostException error in found.Unread)
+        {
+            cluster.Events.HostFailed((EtcdMember)error.Subject!, error);
+        }
+
+        EtcdScheduledBackup[] backups = [.. found.Describe(cluster.StagingPath)];
+        if (backups.Length == 0)
+        {
+            cluster.Pipeline.WriteWarning($"No scheduled backup of {cluster.Topology} was found. To see why, run:"
+                + CommandText.WithStaging(cluster.Topology, cluster.StagingPath, "Get-EtcdBackupSchedule"));
+        }
+
+        cluster.Pipeline.WriteObjects(backups);
+    }
+
+    private bool IsInFolderOfCluster()
+    {
+        if (MyInvocation.BoundParameters.ContainsKey(nameof(Path)) || MyInvocation.ExpectingInput)
+        {
+            return false;
+        }
+
+        return File.Exists(FilePaths.New(this, DefaultTopologyName)) && BackupFiles.ListIn(FilePaths.New(this, ".")).Count == 0;
     }
 }

@@ -20,7 +20,7 @@ namespace EtcdHa.Commands;
 /// </remarks>
 public abstract class MemberCommand : AsyncCmdlet
 {
-    private const string DefaultTopologyName = "etcd.yaml";
+    private protected const string DefaultTopologyName = "etcd.yaml";
 
     private readonly List<MemberWork> _work = [];
     private readonly HashSet<(EtcdTopology, string, EtcdMember?)> _seen = [];
@@ -168,7 +168,7 @@ public abstract class MemberCommand : AsyncCmdlet
     }
 
     /// <inheritdoc/>
-    protected sealed override void ProcessRecord()
+    protected override void ProcessRecord()
     {
         if (ContinuesOnError)
         {

@@ -20,12 +20,15 @@ public abstract class RestoreCommand : ProcedureCommand
     private bool _isBackupPiped;
     private BackupTopology? _saved;
     private bool _mayConnect;
+    private HostBackupDownload? _download;
+    private string? _backupFile;
 
     /// <summary>
     /// A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the cluster's newest data.
     /// If several backups could be that one, as after a loss of data, the error lists the command for each.
     /// If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one
-    /// piped backup although the cluster has had newer data.
+    /// piped backup although the cluster has had newer data. A backup that is still on a host is first downloaded to ./backups, or with
+    /// -WhatIf to a temporary folder.
     /// </summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = BackupSet), BackupPath, ValidateNotNullOrEmpty]
     [Alias("PSPath")]
@@ -95,6 +98,13 @@ public abstract class RestoreCommand : ProcedureCommand
 
     private protected override void Begin() => _isBackupPiped = !MyInvocation.BoundParameters.ContainsKey(nameof(BackupPath));
 
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        base.Dispose(disposing);
+        _download?.Dispose();
+    }
+
     /// <summary>Sets the Topology property to the cluster that the restore creates, and adds the cmdlet's own options.</summary>
     private protected abstract RestoreRequest Complete(RestoreRequest request);
 
@@ -104,7 +114,8 @@ public abstract class RestoreCommand : ProcedureCommand
     {
         // An unnamed cluster is identified by its member names, such as infra0,infra1,infra2, and PowerShell splits that into an array.
         string name = string.Join(',', ClusterName);
-        string? path = BackupPath.Length == 0 ? null : FilePaths.Existing(this, BackupPath, literal: true)[0];
+        _backupFile = BackupPath.Length == 0 ? null : LocalBackupPath();
+        string? path = _backupFile;
         string? file = Directory.Exists(path) ? Choice(name).BestIn(path) : path;
         if (_request is not null && _request.SnapshotPath != file)
         {
@@ -200,6 +211,23 @@ public abstract class RestoreCommand : ProcedureCommand
         };
     }
 
+    private string LocalBackupPath()
+    {
+        if (HostBackupDownload.Of(BackupPath) is not { } download)
+        {
+            return FilePaths.Existing(this, BackupPath, literal: true)[0];
+        }
+
+        if (_request is not null)
+        {
+            throw new EtcdTopologyException(EtcdError.RestoreSourceAmbiguous, _request.SnapshotPath, BackupPath);
+        }
+
+        EtcdTopology topology = GivenTopology ?? throw new EtcdTopologyException(EtcdError.TopologyMissing, "the backup is on a host");
+        _download = download;
+        return download.Run(this, topology, IsDryRun);
+    }
+
     // No path shows where the backup storage ends, so any folder that the operator has not named may be part of it.
     private void RequireUnused(string folder, string[] unnamed)
     {
@@ -207,14 +235,27 @@ public abstract class RestoreCommand : ProcedureCommand
         bool isLink = folder != "." && directory.LinkTarget is not null;
         if ((isLink ? directory.FullName : Array.Find(unnamed, Path.Exists)) is { } found)
         {
-            CommandLine command = CommandWith(FilePaths.New(this, BackupPath));
-            throw new EtcdTopologyException(
-                EtcdError.RestoreFilesUnnamed, found, command.Append($"-Destination {CommandText.Quote(directory.FullName)}"));
+            // Only a restore uses the current location, and its topology file stands for the staging folder too.
+            string file = unnamed[0];
+            CommandLine command = folder == "." && found == file
+                ? new CommandLine($"{ThisRun.Command} {CommandText.Quote(file)} {ArgumentsWith(_backupFile!)}").WithPaths(file, _backupFile)
+                : CommandWith(_backupFile!).Append($"-Destination {CommandText.Quote(directory.FullName)}");
+            throw new EtcdTopologyException(EtcdError.RestoreFilesUnnamed, found, command);
         }
     }
 
-    // Repeats this command with another snapshot. Secrets are left out, and so are -Confirm and the other common parameters.
+    // Repeats this command with another snapshot.
     private CommandLine CommandWith(string snapshotPath)
+    {
+        string arguments = ArgumentsWith(snapshotPath);
+        CommandLine command = GivenTopology is { } topology
+            ? CommandText.For(topology, ThisRun.Command, arguments)
+            : new($"{ThisRun.Command} {arguments}");
+        return command.WithPaths(snapshotPath);
+    }
+
+    // Secrets are left out, and so are -Confirm and the other common parameters.
+    private string ArgumentsWith(string snapshotPath)
     {
         IEnumerable<string?> others = MyInvocation.BoundParameters
             .Where(given => given.Key != nameof(BackupPath) && GetType().GetProperty(given.Key) is not null)
@@ -225,11 +266,7 @@ public abstract class RestoreCommand : ProcedureCommand
                 string[] texts => $" -{given.Key} {string.Join(", ", texts.Select(CommandText.Argument))}",
                 _ => null,
             });
-        string arguments = $"-BackupPath {CommandText.Quote(snapshotPath)}{string.Concat(others)}";
-        CommandLine command = GivenTopology is { } topology
-            ? CommandText.For(topology, ThisRun.Command, arguments)
-            : new($"{ThisRun.Command} {arguments}");
-        return command.WithPaths(snapshotPath);
+        return $"-BackupPath {CommandText.Quote(snapshotPath)}{string.Concat(others)}";
     }
 
     private RestoreRequest RequestFor(IReadOnlyList<EtcdMember> members)

@@ -145,9 +145,22 @@ public sealed class HostileBackupTests : CommandTest
         Folder.Write("etcd.yaml", File.ReadAllText(Folder["offsite/a.cluster/topology.yaml"]).Replace("~/", "", StringComparison.Ordinal));
         string advice = Assert.Single(Session.Invoke(Restore).Errors).ErrorDetails.RecommendedAction;
 
-        ScriptResult result = Session.Invoke(advice[advice.IndexOf("Restore-EtcdCluster", StringComparison.Ordinal)..]);
+        ScriptResult result = Session.Invoke(advice[advice.IndexOf("Restore-EtcdCluster", StringComparison.Ordinal)..].Split('\n')[0]);
 
         Assert.Equal(["RestoreHostUnreachable"], result.ErrorIds);
+    }
+
+    [Fact]
+    public void A_piped_rollback_in_the_folder_of_the_cluster_gets_the_command_that_names_the_topology()
+    {
+        Folder.Write("etcd.yaml", File.ReadAllText(Folder["offsite/a.cluster/topology.yaml"]).Replace("~/", "", StringComparison.Ordinal));
+
+        ScriptResult result = Session.Invoke("Get-EtcdBackup ./offsite | Restore-EtcdCluster -Rollback -ClusterName prod");
+
+        Assert.False(_connection.IsCompleted);
+        Assert.Matches(
+            @"^[^\n]*\n *Restore-EtcdCluster '[^']*etcd\.yaml' -BackupPath '[^']*a\.db' -Rollback -ClusterName prod\n",
+            Assert.Single(result.Errors).ErrorDetails.RecommendedAction);
     }
 
     protected override void Dispose(bool disposing)

@@ -50,6 +50,36 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
         Assert.Equal(EtcdClusterState.Ok, Run("Get-EtcdCluster").As<EtcdClusterStatus>().Single().State);
     }
 
+    [LabFact]
+    public void The_backups_on_the_hosts_are_listed_and_can_be_piped_to_a_download_and_to_a_rollback()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);
+        Build();
+        string folder = Directory.CreateTempSubdirectory().FullName;
+        _session.Set("folder", folder);
+        const string List = "Set-Location $folder; Get-EtcdBackup $file -StagingPath $staging";
+        const string Rollback = $"{List} | Select-Object -First 1 | Restore-EtcdCluster -Rollback -ClusterName infra0,infra1,infra2";
+        hosts[0].Ctl("ctl put unwanted 1");
+
+        EtcdScheduledBackup[] listed = [.. Succeed(List).As<EtcdScheduledBackup>()];
+        Succeed($"{Rollback} -WhatIf");
+
+        Assert.Equal(2, listed.Where(backup => backup.IsVerified).DistinctBy(backup => backup.Member).Count());
+        Assert.Equal(listed.Max(backup => backup.Time), Run("Get-EtcdCluster").As<EtcdClusterStatus>().Single().LastBackup);
+        Assert.Empty(Directory.GetFileSystemEntries(folder));
+        Assert.Equal(2, Succeed($"{List} | Copy-EtcdBackup ./copies").As<EtcdBackup>().Count(backup => backup.IsVerified));
+
+        hosts.Single(host => host.Name == listed[1].Member.Name).Root($"truncate -s 4096 {listed[1].Source}");
+        Assert.Equal([true, false], Succeed(List).As<EtcdScheduledBackup>().Select(backup => backup.IsVerified));
+
+        Succeed($"{Rollback} -Confirm:$false");
+        Assert.Empty(hosts[0].Ctl("ctl get unwanted --command-timeout=30s"));
+        Assert.Single(Directory.GetFiles(folder + "/backups", "*.db"));
+        _session.Run("Set-Location /; Remove-Item $folder -Recurse -Force").RequireNoErrors();
+
+        ScriptResult Succeed(string script) => _session.Run(script, TimeSpan.FromMinutes(4)).RequireNoErrors();
+    }
+
     public void Dispose() => _session.Dispose();
 
     private void Build()
