@@ -68,8 +68,8 @@ internal static class DiskLatencyCheck
     private static string Remedy(double milliseconds)
     {
         int heartbeat = Math.Clamp((int)Math.Ceiling(milliseconds * 3 / 100) * 100, 200, 5000);
-        return "Put the data directory on a dedicated SSD. If that is not possible, use New-EtcdTopology -ExtraArgs "
-            + string.Create(CultureInfo.InvariantCulture, $"heartbeat-interval={heartbeat}, election-timeout={10 * heartbeat}.");
+        return "Put the data directory on a dedicated SSD. If that is not possible, add these to extraArgs in the topology file: "
+            + string.Create(CultureInfo.InvariantCulture, $"heartbeat-interval: {heartbeat} and election-timeout: {10 * heartbeat}.");
     }
 
     private static double? Milliseconds(string text)

@@ -123,5 +123,5 @@ internal static class NextStartRule
 
     private static EtcdHostException? Mismatch(string hostName, EtcdTopology topology, EtcdMember member, string? other)
         => other is null ? null
-            : new(EtcdError.DataDirectoryMismatch, hostName, member.Name, other, topology.DataDir) { Subject = member };
+            : new(EtcdError.DataDirectoryMismatch, hostName, other, topology.DataDir) { Subject = member };
 }

@@ -97,7 +97,7 @@ internal static class ListenerRules
                     EtcdError.ExtraArgConflict,
                     listener.Flag,
                     $"Member {member} cannot listen on the address of member {other}. "
-                        + "Set this flag separately for each member with New-EtcdMember -ExtraArgs.");
+                        + "Set this flag in the extraArgs of each member (New-EtcdMember -ExtraArgs).");
             }
 
             // etcd would fail with "bind: address already in use".

@@ -69,6 +69,61 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
     }
 
     [LabFact]
+    public async Task Move_the_data_directory_under_a_writer()
+    {
+        Install();
+        Succeed("Register-EtcdBackupSchedule ./etcd.yaml");
+        string member = "";
+        using RunbookRun runbook = new("change-setting.md", Workstation, code => code.Replace("infra0", member, StringComparison.Ordinal));
+        string move = new RunbookPage("change-setting.md").FileText("move.sh");
+        using var stop = new CancellationTokenSource();
+        Task<List<string>> writer = Task.Run(() => WriteUntil(stop.Token));
+        try
+        {
+            foreach ((int index, LabHost host) in Members.Index())
+            {
+                member = host.Name;
+                runbook.Section("Move the data directory").RunUntil("the topology has the new directory");
+                EtcdFinding[] remaining = [.. Succeed("(Get-EtcdCluster ./etcd.yaml).Findings | Where-Object IsProblem").As<EtcdFinding>()];
+                Assert.Equal(Members[index..].Select(h => h.Name), remaining.SelectMany(finding => finding.Members).Distinct().Order());
+                Assert.Contains("DataDirectoryMismatch", Workstation.Session.Run("Install-EtcdCluster ./etcd.yaml -WhatIf").ErrorIds);
+                Assert.NotEqual(0, host.TryRoot(move).ExitCode);
+
+                runbook.RunUntil("the member has stopped");
+                host.Root(move);
+                runbook.RunUntil("the data is copied");
+                runbook.RunToEnd();
+                host.Root("test -d /var/lib/etcd.moved/member && ls -l /proc/$(pgrep -x etcd)/fd | grep /srv/etcd/member/snap/db");
+            }
+        }
+        finally
+        {
+            await stop.CancelAsync();
+        }
+
+        List<string> acknowledged = await writer;
+        Assert.True(acknowledged.Count > 10, $"{acknowledged.Count} writes");
+        Assert.All(Members, host => Assert.Empty(acknowledged.Except(host.Ctl("ctl get written- --prefix --keys-only").Split('\n'))));
+        RequireCluster(Members);
+        RequireTrue("(Get-EtcdCluster ./etcd.yaml).IsOk -and (Compare-EtcdCluster ./etcd.yaml -Quiet)");
+        Assert.All(Members, host => host.Root("systemctl start etcdha-backup"));
+
+        List<string> WriteUntil(CancellationToken stopped)
+        {
+            List<string> keys = [];
+            for (int i = 0; !stopped.IsCancellationRequested; i++)
+            {
+                if (Members[i % Members.Length].Ctl($"ctl put written-{i} x 2>/dev/null || :") == "OK")
+                {
+                    keys.Add($"written-{i}");
+                }
+            }
+
+            return keys;
+        }
+    }
+
+    [LabFact]
     public async Task Upgrade_and_roll_back()
     {
         Install("-ImageTag 3.5.16-0");
