@@ -57,6 +57,9 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// </summary>
     public DateTimeOffset? CertificateNotAfter { get; init; }
 
+    /// <summary>The same as <see cref="CertificateNotAfter"/>, under the name of its column.</summary>
+    public DateTimeOffset? CertExpiry => CertificateNotAfter;
+
     /// <summary>Whether every known control plane host was checked. False if neither the topology nor etcd's data names one.</summary>
     public bool IsControlPlaneChecked { get; init; }
 

@@ -11,7 +11,7 @@
   Text    A script that returns lines of text. Color: the method of Display.cs that colors a line, instead of Color.
           A script calls .NET only through ViewMethod.cs, so that it also works in constrained language mode.
   Column  The name of a property, which is also the header.
-          Label: a different header. As: the method of Display.cs that formats the value. Row: a method that receives the whole object.
+          As: the method of Display.cs that formats the value. Row: a method that receives the whole object.
           Tone: colors errors and warnings. Optional: omitted if empty.
           Width: a longer value continues on the next line. The columns without a width share the rest of the window.
           LocalPath: shown relative to the current location, so that the path fits its column and can be copied.
@@ -261,7 +261,7 @@
     <Column Align="Right">Healthy</Column>
     <Column Align="Right">Voters</Column>
     <Column As="Joined">Versions</Column>
-    <Column As="Date" Label="CertExpiry">CertificateNotAfter</Column>
+    <Column As="Date">CertExpiry</Column>
     <Column>Reason</Column>
   </Table>
   <List Type="EtcdQuorum">
@@ -348,6 +348,13 @@
     <Column Width="10" Tone="true">IsComplete</Column>
     <Column Width="6" As="Bytes" Align="Right">Length</Column>
     <Column Row="PathAndProblem" LocalPath="true">Path</Column>
+  </Table>
+  <Table Type="EtcdScheduledBackup" Group="Cluster">
+    <Column Width="20" As="Moment">Time</Column>
+    <Column Width="15" Align="Right">Revision</Column>
+    <Column Width="10" Tone="true">IsVerified</Column>
+    <Column Width="6" As="Bytes" Align="Right">Length</Column>
+    <Column>Member</Column>
   </Table>
   <Table Type="EtcdBackupSchedule" Group="Topology">
     <Column Width="13" Tone="true">State</Column>

@@ -43,7 +43,7 @@
         <TableHeaders>
           <xsl:for-each select="Column">
             <TableColumnHeader>
-              <Label><xsl:call-template name="label" /></Label>
+              <Label><xsl:value-of select="." /></Label>
               <xsl:if test="@Width"><Width><xsl:value-of select="@Width" /></Width></xsl:if>
               <xsl:if test="@Align"><Alignment><xsl:value-of select="@Align" /></Alignment></xsl:if>
             </TableColumnHeader>
@@ -67,15 +67,15 @@
   <xsl:template match="List">
     <xsl:variable name="width">
       <xsl:for-each select="Column">
-        <xsl:sort select="string-length(@Label | self::*[not(@Label)])" data-type="number" order="descending" />
-        <xsl:if test="position() = 1"><xsl:value-of select="string-length(@Label | self::*[not(@Label)])" /></xsl:if>
+        <xsl:sort select="string-length(.)" data-type="number" order="descending" />
+        <xsl:if test="position() = 1"><xsl:value-of select="string-length(.)" /></xsl:if>
       </xsl:for-each>
     </xsl:variable>
     <CustomEntry>
       <EntrySelectedBy><xsl:call-template name="type" /></EntrySelectedBy>
       <CustomItem>
         <xsl:for-each select="Column">
-          <xsl:variable name="label"><xsl:call-template name="label" /></xsl:variable>
+          <xsl:variable name="label"><xsl:value-of select="." /></xsl:variable>
           <ExpressionBinding>
             <xsl:if test="@Optional">
               <ItemSelectionCondition><ScriptBlock>$_.<xsl:value-of select="." /></ScriptBlock></ItemSelectionCondition>
@@ -145,10 +145,6 @@
         </ExpressionBinding>
       </CustomItem>
     </CustomEntry>
-  </xsl:template>
-
-  <xsl:template name="label">
-    <xsl:value-of select="@Label | self::*[not(@Label)]" />
   </xsl:template>
 
   <xsl:template name="head">

@@ -27,11 +27,9 @@ public sealed class ViewColumnTests
         group => Assert.NotNull(
             typeof(EtcdTopology).Assembly.GetType("EtcdHa." + group.Parent!.Attribute("Type")!.Value)!.GetProperty(group.Value)));
 
-    // With the name of its property, CertExpiry would not fit 80 columns.
     [Fact]
-    public void Only_one_column_is_labelled_with_another_name_than_its_property() => Assert.Equal(
-        ["CertExpiry"],
-        XDocument.Load(Path.Combine(Folder, "Views.xml")).Descendants("Column").Attributes("Label").Select(label => label.Value));
+    public void No_column_is_labelled_with_another_name_than_its_property()
+        => Assert.Empty(XDocument.Load(Path.Combine(Folder, "Views.xml")).Descendants("Column").Attributes("Label"));
 
     // Member stays singular, because it binds to -Member of the next cmdlet.
     [Fact]

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Status.Advice;
 using EtcdHa.Core.Status.Facts;
 
@@ -290,7 +291,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
         if (cluster.LastBackup is { } time)
         {
             EtcdMember? host = OwnBackups.Everywhere(facts).First(backup => backup.Time == time).Host;
-            return $"{ReportText.Moment(time)} UTC, on {host?.Name ?? "this computer"}";
+            return $"{ReportText.Moment(time)} UTC ({LogQuote.Ago(cluster.Time - time)}), on {host?.Name ?? "this computer"}";
         }
 
         if (facts.Hosts.Count == 0 && facts.Backups is null)

@@ -26,10 +26,11 @@ namespace EtcdHa.Commands;
 /// <para>Each JSON cluster object has these keys: cluster (the cluster's name), endpoint (the first member's client URL), clusterId, state,
 /// reason, healthy, voters, faultTolerance, leader, versions, advisories, dbSize and dbSizeQuota (in bytes), lag (in Raft entries),
 /// certificateNotAfter, verifiedBackup, backupSchedule, alarms, pendingMembers, and time (when the cluster was queried).</para>
-/// <para>The Prometheus output consists of gauges whose names start with etcdha_cluster_. The gauges have two labels, "cluster" and
+/// <para>The Prometheus output has gauges whose names start with etcdha_cluster_. These gauges have two labels, "cluster" and
 /// "endpoint". A sample is omitted if its value is unknown. The gauge etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for
 /// Unknown, and 4 for NoQuorum. Use the gauge etcdha_cluster_checked_timestamp_seconds to detect a metrics file that is no longer
-/// updated.</para>
+/// updated, and etcdha_cluster_backup_age_seconds to detect missing backups. The gauges whose names start with etcdha_member_ have a
+/// sample for each member, with the further label "member".</para>
 /// <para>The first line of the Nagios output shows the number of clusters in each state. The performance data on that line shows the lowest
 /// fault tolerance, the largest replication lag, the usage of the fullest database, and the days until the first certificate expires. If
 /// there are several clusters, one more line follows for each cluster that is not Ok.</para>
