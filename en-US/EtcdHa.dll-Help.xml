@@ -3453,10 +3453,10 @@
           </dev:type>
           <dev:defaultValue>1</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Source</maml:name>
           <maml:description>
-            <maml:para>Downloads only this copy. Specify its path on the host, as Get-EtcdCluster lists it: a scheduled backup, or a database that etcd does not use, such as /var/lib/etcd.bak/member/snap/db. Such a database is saved as a snapshot without a checksum.</maml:para>
+            <maml:para>Downloads only this copy. Specify its path on the host, as Get-EtcdCluster lists it: a scheduled backup, or a database that etcd does not use, such as /var/lib/etcd.bak/member/snap/db. Such a database is saved as a snapshot without a checksum. The results of Get-EtcdBackup supply this parameter.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -3622,10 +3622,10 @@
           </dev:type>
           <dev:defaultValue>1</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Source</maml:name>
           <maml:description>
-            <maml:para>Downloads only this copy. Specify its path on the host, as Get-EtcdCluster lists it: a scheduled backup, or a database that etcd does not use, such as /var/lib/etcd.bak/member/snap/db. Such a database is saved as a snapshot without a checksum.</maml:para>
+            <maml:para>Downloads only this copy. Specify its path on the host, as Get-EtcdCluster lists it: a scheduled backup, or a database that etcd does not use, such as /var/lib/etcd.bak/member/snap/db. Such a database is saved as a snapshot without a checksum. The results of Get-EtcdBackup supply this parameter.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -3791,10 +3791,10 @@
         </dev:type>
         <dev:defaultValue>1</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Source</maml:name>
         <maml:description>
-          <maml:para>Downloads only this copy. Specify its path on the host, as Get-EtcdCluster lists it: a scheduled backup, or a database that etcd does not use, such as /var/lib/etcd.bak/member/snap/db. Such a database is saved as a snapshot without a checksum.</maml:para>
+          <maml:para>Downloads only this copy. Specify its path on the host, as Get-EtcdCluster lists it: a scheduled backup, or a database that etcd does not use, such as /var/lib/etcd.bak/member/snap/db. Such a database is saved as a snapshot without a checksum. The results of Get-EtcdBackup supply this parameter.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -4028,9 +4028,9 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Download older backups after an accidental deletion ----------</maml:title>
-        <dev:code>Copy-EtcdBackup ./etcd.yaml ./backups -Newest 100</dev:code>
+        <dev:code>Get-EtcdBackup ./etcd.yaml | Where-Object Time -gt (Get-Date).AddDays(-1) | Copy-EtcdBackup ./backups</dev:code>
         <dev:remarks>
-          <maml:para>Downloads up to 100 backups from the hosts, newest first.</maml:para>
+          <maml:para>Downloads the backups of the last 24 hours. Copy-EtcdBackup -Newest 100 would download up to 100, newest first.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -5122,7 +5122,7 @@
       <maml:para>A cmdlet cannot set $LASTEXITCODE, so the returned string has an ExitCode property for monitoring plugins. Exit code 0 means that all clusters are Ok. Exit code 1 (warning) means that a cluster is Degraded or AtRisk. Exit code 2 (critical) means that a cluster has lost its quorum or has an alarm. Exit code 3 (unknown) means that a cluster's state is Unknown and no cluster is critical. The exit code is also 3 if the cmdlet received no input. A cluster with one member is always AtRisk, but counts as Ok here if it has no other problem.</maml:para>
       <maml:para>The JSON output has a key named schemaVersion. Its value stays 1 as long as later EtcdHa releases only add keys. The key named clusters holds one object for each cluster, starting with the cluster in the worst state. Unknown values are null. Times are in UTC, such as 2026-12-23T08:15:00Z.</maml:para>
       <maml:para>Each JSON cluster object has these keys: cluster (the cluster's name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, faultTolerance, leader, versions, advisories, dbSize and dbSizeQuota (in bytes), lag (in Raft entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms, pendingMembers, and time (when the cluster was queried).</maml:para>
-      <maml:para>The Prometheus output consists of gauges whose names start with etcdha_cluster_. The gauges have two labels, "cluster" and "endpoint". A sample is omitted if its value is unknown. The gauge etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for Unknown, and 4 for NoQuorum. Use the gauge etcdha_cluster_checked_timestamp_seconds to detect a metrics file that is no longer updated.</maml:para>
+      <maml:para>The Prometheus output has gauges whose names start with etcdha_cluster_. These gauges have two labels, "cluster" and "endpoint". A sample is omitted if its value is unknown. The gauge etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for Unknown, and 4 for NoQuorum. Use the gauge etcdha_cluster_checked_timestamp_seconds to detect a metrics file that is no longer updated, and etcdha_cluster_backup_age_seconds to detect missing backups. The gauges whose names start with etcdha_member_ have a sample for each member, with the further label "member".</maml:para>
       <maml:para>The first line of the Nagios output shows the number of clusters in each state. The performance data on that line shows the lowest fault tolerance, the largest replication lag, the usage of the fullest database, and the days until the first certificate expires. If there are several clusters, one more line follows for each cluster that is not Ok.</maml:para>
       <maml:para>The HTML report covers one cluster, and is a self-contained page that works offline. It starts with a summary: whether the cluster is healthy, what needs attention, and which certificate expires first. It then shows the members, hosts, backups, pending changes, certificates, topology and files. For a complete report, use Get-EtcdCluster -Detailed. The report contains no secrets: private keys appear only as hashes, extra environment variables only by name, and passwords in etcd's extra arguments are omitted.</maml:para>
       <maml:para>A support bundle covers one cluster, and is a zip file that only you can read. It has the status as text, JSON and HTML, and the workstation's journal. For each member, the cmdlet logs in to the host and adds the last 10,000 log entries of etcd and of the kubelet, the manifest, the systemd units and the host's journal. If a host is unreachable, the cmdlet still writes the bundle, lists the host in omissions.txt, and writes a non-terminating error.</maml:para>
@@ -5591,7 +5591,7 @@
     <maml:description>
       <maml:para>The file is UTF-8 without a byte order mark, with LF line endings and a fixed key order. It contains only values that differ from the defaults, and no secrets. The same topology always produces the same file.</maml:para>
       <maml:para>Unless you use -NoSchema, the cmdlet also writes the JSON schema etcd-topology.schema.json to the same folder. Text editors can use the schema to validate the YAML file.</maml:para>
-      <maml:para>If the YAML file already exists and describes the same topology, it is not changed. If the file describes a different topology, use -Force to update it. The cmdlet then edits the file in place and keeps the file's comments and line endings.</maml:para>
+      <maml:para>If the YAML file already exists and describes the same topology, it is not changed. A changed variable updates its own file, unless that file has changed too. To update any other file, use -Force. The cmdlet edits the file in place, and keeps its comments and line endings.</maml:para>
       <maml:para>If the file describes the same cluster, it keeps what commands have recorded and the topology lacks: the cluster's ID, UID and token, the CA key host, the control plane hosts and the backup schedule. If -Force replaces the identity, a warning shows the old one. To build a new cluster on the same hosts, use Uninstall-EtcdCluster -ForgetIdentity.</maml:para>
       <maml:para>If the topology has no file yet, this file becomes its Path. Later commands that get the same variable record the cluster's identity and their changes in the file. A topology that already has a file keeps it, and the export is only a copy.</maml:para>
       <maml:para>The variable keeps a staging folder that it already uses. Commands that read the file use etcd-staging next to the file, so a warning says if that is another folder.</maml:para>
@@ -5794,6 +5794,14 @@
         <dev:code>New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 | Export-EtcdTopology ./etcd.yaml</dev:code>
         <dev:remarks>
           <maml:para>Writes the file. Add -Force to update an existing file that describes another topology.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: Change a setting ----------</maml:title>
+        <dev:code>$topology = Import-EtcdTopology ./etcd.yaml; $topology.ExtraArgs['quota-backend-bytes'] = 8GB; $topology | Export-EtcdTopology ./etcd.yaml</dev:code>
+        <dev:remarks>
+          <maml:para>The properties take the same values as the parameters of New-EtcdTopology. Install-EtcdCluster then applies the change.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6020,11 +6028,12 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdBackup</command:noun>
       <maml:description>
-        <maml:para>Lists the backups in a folder, newest first. Shows each backup's cluster, and whether it is verified and complete.</maml:para>
+        <maml:para>Lists the backups on a cluster's hosts or in a folder, newest first, and shows whether they are verified.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of the backup's files. Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</maml:para>
+      <maml:para>With a topology, the cmdlet lists the scheduled backups on the hosts. It downloads nothing, and also works if etcd is down. Pipe the results to Copy-EtcdBackup, or one result to Restore-EtcdCluster. A host that cannot be searched gets an error. Without arguments, the cmdlet lists the current location, or else the hosts of ./etcd.yaml if that location has no backups.</maml:para>
+      <maml:para>In a folder, the cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of its files. Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</maml:para>
       <maml:para>If a backup's metadata is damaged or from a newer version of EtcdHa, the backup is listed last, with a warning. Its Problem property has the reason.</maml:para>
       <maml:para>Backups are sorted by revision, so a late backup of old data does not come first. Those since the last restore come first, followed by the earlier ones. Backups from after a loss of data that you have not confirmed come later, and those of other copies of the cluster come last. To restore the cluster's own newest data, give Restore-EtcdCluster the folder.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
@@ -6044,9 +6053,228 @@
           </dev:type>
           <dev:defaultValue>the current location</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The members whose hosts are searched. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Get-EtcdBackup</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology whose hosts are searched, the path of its file, or a result that contains the topology.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The members whose hosts are searched. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
+        <maml:name>Topology</maml:name>
+        <maml:description>
+          <maml:para>The topology whose hosts are searched, the path of its file, or a result that contains the topology.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="BackupPath">
         <maml:name>Path</maml:name>
         <maml:description>
@@ -6059,8 +6287,125 @@
         </dev:type>
         <dev:defaultValue>the current location</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Credential</maml:name>
+        <maml:description>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password on one host before the others. The password is also used for sudo. It is not sent to jump hosts. By default, an interactive session prompts for a password when a host needs one.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+        <dev:type>
+          <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>The members whose hosts are searched. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>all members</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>StagingPath</maml:name>
+        <maml:description>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology has no file, the default is etcd-staging in the current location.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
     </command:parameters>
     <command:inputTypes>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
+        </maml:description>
+      </command:inputType>
       <command:inputType>
         <dev:type>
           <maml:name>System.String</maml:name>
@@ -6103,10 +6448,41 @@
           <maml:para>- Timeline (String): The timeline of the data, preceded by its ancestors, such as a1,b2:restore:1200.</maml:para>
         </maml:description>
       </command:returnValue>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdScheduledBackup</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>A backup that the timer has taken on a host. Pipe it to Copy-EtcdBackup or Restore-EtcdCluster.</maml:para>
+          <maml:para>- BackupPath (String): The member and the path, as -BackupPath of a restore takes them.</maml:para>
+          <maml:para>- Cluster (String): The name of the topology, or a text that says that the backup is not known to be of this cluster.</maml:para>
+          <maml:para>- ClusterId (String): The cluster ID in lower-case hex.</maml:para>
+          <maml:para>- ClusterUid (String): </maml:para>
+          <maml:para>- HasLeader (Boolean): </maml:para>
+          <maml:para>- IsVerified (Boolean): Whether the host verified the checksum when it took the backup, and the size is still that of a snapshot.</maml:para>
+          <maml:para>- Length (Int64): The size of the snapshot in bytes; null if it could not be read.</maml:para>
+          <maml:para>- Member (EtcdMember): The member whose host has the backup.</maml:para>
+          <maml:para>- Revision (Int64): The etcd revision just before the snapshot was taken.</maml:para>
+          <maml:para>- Source (String): The absolute path of the snapshot on the host.</maml:para>
+          <maml:para>- StagingPath (String): The absolute path of the staging folder.</maml:para>
+          <maml:para>- Time (DateTimeOffset): When the backup was taken according to the host's clock, in UTC.</maml:para>
+          <maml:para>- Timeline (String): </maml:para>
+          <maml:para>- Topology (EtcdTopology): The topology whose hosts were searched.</maml:para>
+        </maml:description>
+      </command:returnValue>
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>---------- Example 1: List backups ----------</maml:title>
+        <maml:title>---------- Example 1: List the restore points on the hosts ----------</maml:title>
+        <dev:code>Get-EtcdBackup ./etcd.yaml</dev:code>
+        <dev:remarks>
+          <maml:para>Returns one row for each scheduled backup.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: List the backups in a folder ----------</maml:title>
         <dev:code>Get-EtcdBackup ./backups</dev:code>
         <dev:remarks>
           <maml:para>Returns one row for each backup.</maml:para>
@@ -6114,7 +6490,7 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Check that a verified backup from today exists ----------</maml:title>
+        <maml:title>---------- Example 3: Check that a verified backup from today exists ----------</maml:title>
         <dev:code>[bool](Get-EtcdBackup ./backups | Where-Object { $_.IsVerified -and $_.Time -gt (Get-Date).Date })</dev:code>
         <dev:remarks>
           <maml:para>Returns a Boolean that you can use for monitoring.</maml:para>
@@ -6384,7 +6760,7 @@
         <maml:title>---------- Example 2: Show the backup status of each host ----------</maml:title>
         <dev:code>(Get-EtcdBackupSchedule ./etcd.yaml).Hosts</dev:code>
         <dev:remarks>
-          <maml:para>The leader's host normally takes the backups. A follower's host may therefore have only old backups, or none.</maml:para>
+          <maml:para>The hosts of the leader and of one follower take the backups. Another host may have only old backups, or none.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -7447,6 +7823,7 @@
           <maml:para>- Alarms (String[]): The active alarms, such as NOSPACE.</maml:para>
           <maml:para>- ApiServers (String[]): The state of each API server that was found, such as infra0: ready.</maml:para>
           <maml:para>- BackupSchedule (EtcdBackupSchedule): The status of the scheduled backups; null if no host has a schedule or the hosts were not queried.</maml:para>
+          <maml:para>- CertExpiry (DateTimeOffset): The same as CertificateNotAfter, under the name of its column.</maml:para>
           <maml:para>- CertificateNotAfter (DateTimeOffset): The time, in UTC, at which the first of the cluster's certificates expires; null if unknown.</maml:para>
           <maml:para>- Cluster (String): The name of the topology, or the member names if the topology has no name.</maml:para>
           <maml:para>- Copies (EtcdDataCopy[]): Every known copy of the data, with the best first.</maml:para>
@@ -7456,8 +7833,11 @@
           <maml:para>- Findings (EtcdFinding[]): The result of the diagnosis, including what was not checked.</maml:para>
           <maml:para>- Healthy (Int32): The number of healthy voting members.</maml:para>
           <maml:para>- IsControlPlaneChecked (Boolean): Whether every known control plane host was checked.</maml:para>
+          <maml:para>- IsOk (Boolean): Whether all is well, which means that State is Ok.</maml:para>
           <maml:para>- Lag (UInt64): The number of Raft entries that the slowest member has not applied yet; null if unknown.</maml:para>
+          <maml:para>- LastBackup (DateTimeOffset): When the newest backup on the hosts or in -BackupPath was taken, in UTC; null if none is known.</maml:para>
           <maml:para>- Leader (String): The name of the leader; null if there is no leader or no member reported one.</maml:para>
+          <maml:para>- Members (EtcdMemberStatus[]): The state of each member, as Get-EtcdMember returns it.</maml:para>
           <maml:para>- NextSteps (EtcdAction[]): The actions that can run, with those for later last.</maml:para>
           <maml:para>- Notes (String[]): The evidence of the findings that do not affect State, such as skipped checks.</maml:para>
           <maml:para>- ObjectRisks (EtcdObjectRisk[]): During the hold after a salvage: the objects that Kubernetes would delete, and those that are missing.</maml:para>
@@ -16161,7 +16541,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the cluster's newest data. If several backups could be that one, as after a loss of data, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data.</maml:para>
+            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the cluster's newest data. If several backups could be that one, as after a loss of data, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data. A backup that is still on a host is first downloaded to ./backups, or with -WhatIf to a temporary folder.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -16376,7 +16756,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
         <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the cluster's newest data. If several backups could be that one, as after a loss of data, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data.</maml:para>
+          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the cluster's newest data. If several backups could be that one, as after a loss of data, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data. A backup that is still on a host is first downloaded to ./backups, or with -WhatIf to a temporary folder.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -21076,11 +21456,11 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Scheduled backups do not need the workstation. Once per backup interval, the leader's host saves a snapshot and verifies it. That host then writes the time of the backup to the etcd key /etcdha/last-backup. The other hosts take a backup only if the current leader has not recorded a backup within the interval, or if there is no leader.</maml:para>
+      <maml:para>Scheduled backups do not need the workstation. Once per backup interval, the leader's host saves a snapshot and verifies it. That host then writes the time of the backup to the etcd key /etcdha/last-backup. One follower's host saves a second snapshot, and records that in /etcdha/second-backup. The other hosts take a backup only if the current leader has not recorded a backup within the interval, or if there is no leader. The hosts never log in to each other.</maml:para>
       <maml:para>Each host runs etcdctl from the etcd container, with a client certificate that is already on the host. A backup that would fill the disk is skipped.</maml:para>
       <maml:para>A new schedule also keeps one backup for each of the last 7 days. A host deletes these daily backups, oldest first, if its disk lacks the room for a new backup or for etcd's quota.</maml:para>
-      <maml:para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so specify -CopyCommand, or download the backups regularly with Copy-EtcdBackup.</maml:para>
-      <maml:para>With -CopyCommand, the host copies each backup to other storage, together with the topology and the CA certificate. Before the cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays on the host, and the next run retries the copy. Get-EtcdBackupSchedule and Get-EtcdCluster report the failure. To retry the copy immediately, run this cmdlet again.</maml:para>
+      <maml:para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount point. The backups contain every secret of the cluster. To keep them if all hosts are lost, specify -CopyCommand, or download them regularly with Copy-EtcdBackup. Get-EtcdBackup lists them.</maml:para>
+      <maml:para>With -CopyCommand, the host copies each backup except the second to other storage, with the topology and the CA certificate. Before the cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays on the host, and the next run retries the copy. Get-EtcdBackupSchedule and Get-EtcdCluster report the failure. To retry the copy immediately, run this cmdlet again.</maml:para>
       <maml:para>A new copy command needs -EncryptionCertificatePath. To copy every Secret without encryption, specify an empty string.</maml:para>
       <maml:para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at once. The cmdlet also starts a backup if the last attempt has failed, or if no recent backup exists.</maml:para>
       <maml:para>The schedule is saved in the topology file and in the staging folder. Hosts that you later add, replace or restore also get the backup timer. Compare-EtcdCluster and Get-EtcdCluster check the backup timer. If you specify no schedule parameters, the cmdlet applies the saved schedule.</maml:para>
@@ -24623,7 +25003,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the cluster's newest data. If several backups could be that one, as after a loss of data, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data.</maml:para>
+            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the cluster's newest data. If several backups could be that one, as after a loss of data, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data. A backup that is still on a host is first downloaded to ./backups, or with -WhatIf to a temporary folder.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -25235,7 +25615,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
         <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the cluster's newest data. If several backups could be that one, as after a loss of data, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data.</maml:para>
+          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the cluster's newest data. If several backups could be that one, as after a loss of data, the error lists the command for each. If another copy may be newer, the cmdlet refuses a folder or a piped backup, and asks for the file's path. A rollback accepts one piped backup although the cluster has had newer data. A backup that is still on a host is first downloaded to ./backups, or with -WhatIf to a temporary folder.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
