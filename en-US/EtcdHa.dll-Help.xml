@@ -6028,7 +6028,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdBackup</command:noun>
       <maml:description>
-        <maml:para>Lists the backups on a cluster's hosts or in a folder, newest first, and shows whether they are verified.</maml:para>
+        <maml:para>Lists the backups on a cluster's hosts or in a folder, newest first. Shows whether they are verified.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -6041,17 +6041,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdBackup</maml:name>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="BackupPath">
-          <maml:name>Path</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The backup folders. Wildcards are allowed. The default is the current location.</maml:para>
+            <maml:para>The topology whose hosts are searched, the path of its file, or a result that contains the topology.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
-            <maml:name>String[]</maml:name>
+            <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the current location</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -6152,17 +6152,17 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Get-EtcdBackup</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="BackupPath">
+          <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The topology whose hosts are searched, the path of its file, or a result that contains the topology.</maml:para>
+            <maml:para>The backup folders. Wildcards are allowed. The default is the current location.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
-            <maml:name>EtcdTopology</maml:name>
+            <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+          <dev:defaultValue>the current location</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>

@@ -9,7 +9,7 @@ namespace EtcdHa.Completion;
 
 /// <summary>
 /// Lets the properties of a topology variable take the same values as the parameters of New-EtcdTopology and New-EtcdMember, as in
-/// <c>$topology.ExtraArgs = @{ 'quota-backend-bytes' = 8GB }</c>. PowerShell itself handles the other properties, and lists all.
+/// <c>$topology.ExtraArgs = @{ 'quota-backend-bytes' = 8GB }</c>.
 /// </summary>
 public sealed class TopologyAdapter : PSPropertyAdapter
 {
@@ -24,18 +24,15 @@ public sealed class TopologyAdapter : PSPropertyAdapter
     };
 
     /// <inheritdoc/>
-    public override Collection<PSAdaptedProperty> GetProperties(object baseObject) => [];
+    public override Collection<PSAdaptedProperty> GetProperties(object baseObject)
+        => [.. baseObject.GetType().GetProperties(AnyCase).Select(property => new PSAdaptedProperty(property.Name, property))];
 
     /// <inheritdoc/>
     public override PSAdaptedProperty? GetProperty(object baseObject, string propertyName)
-    {
-        ArgumentNullException.ThrowIfNull(baseObject);
-        PropertyInfo? property = baseObject.GetType().GetProperty(propertyName, AnyCase);
-        return property is { CanWrite: true } && TransformationsOf(property).Any() ? new(property.Name, property) : null;
-    }
+        => baseObject.GetType().GetProperty(propertyName, AnyCase) is { } property ? new(property.Name, property) : null;
 
     /// <inheritdoc/>
-    public override bool IsSettable(PSAdaptedProperty adaptedProperty) => true;
+    public override bool IsSettable(PSAdaptedProperty adaptedProperty) => PropertyOf(adaptedProperty).CanWrite;
 
     /// <inheritdoc/>
     public override bool IsGettable(PSAdaptedProperty adaptedProperty) => true;
@@ -60,7 +57,15 @@ public sealed class TopologyAdapter : PSPropertyAdapter
     public override void SetPropertyValue(PSAdaptedProperty adaptedProperty, object? value)
     {
         PropertyInfo property = PropertyOf(adaptedProperty);
-        property.SetValue(adaptedProperty.BaseObject, Convert(property, value));
+        try
+        {
+            property.SetValue(adaptedProperty.BaseObject, Convert(property, value));
+        }
+        catch (Exception e) when (e is RuntimeException or EtcdHaException or ArgumentException)
+        {
+            // PowerShell would replace any other exception with a message that lacks the cause.
+            throw new SetValueException($"{property.Name} cannot be set: {e.Message}", e);
+        }
     }
 
     /// <summary>Converts a value as the property's parameter would.</summary>
@@ -82,7 +87,7 @@ public sealed class TopologyAdapter : PSPropertyAdapter
             value ??= Array.Empty<object>();
         }
 
-        object? converted = value is null ? null : LanguagePrimitives.ConvertTo(value, property.PropertyType, CultureInfo.InvariantCulture);
+        object? converted = LanguagePrimitives.ConvertTo(value, property.PropertyType, CultureInfo.InvariantCulture);
         if (converted is not IReadOnlyList<EtcdMember> members)
         {
             return converted;

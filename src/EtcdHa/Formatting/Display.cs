@@ -171,6 +171,9 @@ public static class Display
     /// <summary>Returns the group heading of a backup.</summary>
     public static string Group(EtcdBackup backup) => backup.Cluster;
 
+    /// <summary>Returns the group heading of a backup on a host.</summary>
+    public static string Group(EtcdScheduledBackup backup) => backup.Cluster;
+
     /// <summary>Returns the group heading of a snapshot's usage. The path separates the rows of several snapshots.</summary>
     public static string Group(EtcdSnapshotUsage usage) => $"{usage.GroupedBy} ({usage.Path})";
 

@@ -14,8 +14,8 @@ public sealed class LastBackupTests
     [Theory]
     [InlineData(2, null, 2, "on infra2")]
     [InlineData(2, 24, 2, "on infra2")]
-    [InlineData(30, 24, 24, "on this computer")]
-    [InlineData(-48, 24, 24, "on this computer")] // The host's clock was wrong.
+    [InlineData(30, 24, 24, "ago)")]
+    [InlineData(-48, 24, 24, "ago)")] // The host's clock was wrong.
     public void The_newest_backup_counts_wherever_it_is(int hoursOnHost, int? hoursInFolder, int expectedHours, string place)
     {
         StatusFacts facts = WithScheduled(Healthy.ClusterId!, ModelFacts.Uid, hoursOnHost);

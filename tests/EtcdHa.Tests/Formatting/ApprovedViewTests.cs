@@ -91,7 +91,7 @@ public sealed class ApprovedViewTests
 
     private static readonly DateTimeOffset Now = new(2026, 12, 18, 17, 0, 0, TimeSpan.Zero);
 
-    private static readonly EtcdClusterStatus Healthy = Status(EtcdClusterState.Ok, healthy: 3) with { VerifiedBackup = Now.AddHours(-5) };
+    private static readonly EtcdClusterStatus Healthy = Status(EtcdClusterState.Ok, healthy: 3) with { LastBackup = Now.AddHours(-5) };
 
     private static readonly EtcdClusterStatus AtRisk = Status(EtcdClusterState.AtRisk, healthy: 2) with
     {

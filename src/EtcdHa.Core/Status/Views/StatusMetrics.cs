@@ -33,8 +33,10 @@ internal static class StatusMetrics
 
     private static readonly (string Name, string Help, Func<EtcdClusterStatus, EtcdMemberStatus, double?> Value)[] OfMembers =
     [
-        ("healthy", "1 if the member is known to be healthy, otherwise 0.", (_, m) => m.State == EtcdMemberState.Healthy ? 1 : 0),
-        ("leader", "1 if the member is known to be the leader, otherwise 0.", (_, m) => m.Role == EtcdMemberRole.Leader ? 1 : 0),
+        ("healthy", "1 if the member is healthy, otherwise 0.",
+            (s, m) => StatusReport.IfKnown(s, m.State == EtcdMemberState.Healthy ? 1 : 0)),
+        ("leader", "1 if the member is the leader, otherwise 0.",
+            (s, m) => StatusReport.IfKnown(s, m.Role == EtcdMemberRole.Leader ? 1 : 0)),
         ("lag_entries", "Number of Raft log entries by which the member lags behind the leader.", (_, m) => m.Lag),
         ("db_size_bytes", "Size of the member's database.",
             (s, m) => s.Quorum.Members.FirstOrDefault(entry => entry.Name == m.Name)?.Health?.DbSize),

@@ -279,22 +279,23 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
             yield return ["First certificate expiry:", ReportText.Day(expiry)];
         }
 
-        if (_facts is not null && DescribeLastBackup(_facts) is { } backup)
+        if (DescribeLastBackup() is { } backup)
         {
             yield return ["Last backup:", backup];
         }
     }
 
     // Returns null if no place was searched.
-    private string? DescribeLastBackup(StatusFacts facts)
+    private string? DescribeLastBackup()
     {
         if (cluster.LastBackup is { } time)
         {
-            EtcdMember? host = OwnBackups.Everywhere(facts).First(backup => backup.Time == time).Host;
-            return $"{ReportText.Moment(time)} UTC ({LogQuote.Ago(cluster.Time - time)}), on {host?.Name ?? "this computer"}";
+            string when = $"{ReportText.Moment(time)} UTC ({LogQuote.Ago(cluster.Time - time)})";
+            EtcdMember? host = _facts is null ? null : OwnBackups.Everywhere(_facts).First(backup => backup.Time == time).Host;
+            return host is null ? when : $"{when} on {host}";
         }
 
-        if (facts.Hosts.Count == 0 && facts.Backups is null)
+        if (_facts is null or { Hosts.Count: 0, Backups: null })
         {
             return null;
         }

@@ -6,7 +6,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Lists the backups on a cluster's hosts or in a folder, newest first, and shows whether they are verified.</summary>
+/// <summary>Lists the backups on a cluster's hosts or in a folder, newest first. Shows whether they are verified.</summary>
 /// <remarks>
 /// <para>With a topology, the cmdlet lists the scheduled backups on the hosts. It downloads nothing, and also works if etcd is down. Pipe
 /// the results to Copy-EtcdBackup, or one result to Restore-EtcdCluster. A host that cannot be searched gets an error. Without arguments,
@@ -36,14 +36,14 @@ namespace EtcdHa.Commands;
 /// <code>[bool](Get-EtcdBackup ./backups | Where-Object { $_.IsVerified -and $_.Time -gt (Get-Date).Date })</code>
 /// <para>Returns a Boolean that you can use for monitoring.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdBackup", DefaultParameterSetName = nameof(Path))]
+[Cmdlet(VerbsCommon.Get, "EtcdBackup", DefaultParameterSetName = nameof(Topology))]
 [OutputType(typeof(EtcdBackup), ParameterSetName = [nameof(Path)])]
 [OutputType(typeof(EtcdScheduledBackup), ParameterSetName = [nameof(Topology)])]
 public sealed class GetEtcdBackupCommand : ClusterCommand
 {
     /// <summary>The topology whose hosts are searched, the path of its file, or a result that contains the topology.</summary>
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = nameof(Topology))]
-    [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
+    [Parameter(Position = 0, ValueFromPipeline = true, ParameterSetName = nameof(Topology))]
+    [ValidateNotNull, TopologyTransformation(SharesPosition = true), PSDefaultValue(Help = "./etcd.yaml")]
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>The backup folders. Wildcards are allowed. The default is the current location.</summary>
@@ -58,7 +58,7 @@ public sealed class GetEtcdBackupCommand : ClusterCommand
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        if (ParameterSetName == nameof(Topology) || IsInFolderOfCluster())
+        if (MyInvocation.BoundParameters.ContainsKey(nameof(Topology)) || IsInFolderOfCluster())
         {
             base.ProcessRecord();
             return;
