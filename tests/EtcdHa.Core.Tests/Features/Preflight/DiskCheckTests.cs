@@ -86,7 +86,7 @@ public sealed class DiskCheckTests
         Assert.Equal(EtcdCheckSeverity.Error, Latency(35, 0.1, 0.1001, 0.2, 0.3, 0.4, 0.9).Severity);
         Assert.Equal(TimeSpan.FromMilliseconds(250), Latency(6, 0.25).Value);
         Assert.Contains("in the topology file: heartbeat-interval: 800 and election-timeout: 8000", Latency(6, 0.25).Remedy.ToString(), StringComparison.Ordinal);
-        Assert.Contains("heartbeat-interval=200, election-timeout=2000", Latency(6, 0.05).Remedy.ToString(), StringComparison.Ordinal);
+        Assert.Contains("heartbeat-interval: 200 and election-timeout: 2000", Latency(6, 0.05).Remedy.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
