@@ -11,10 +11,14 @@ internal static class StatusSummary
     /// <summary>Members that have the same evidence share one text. Only problems have next steps, so a note has its own action.</summary>
     public static IEnumerable<Message> Describe(IEnumerable<EtcdFinding> findings) =>
         from finding in findings
-        let action = finding is { IsProblem: false, Actions: [{ Blocker: "" } first, ..] } ? ". " + StepText.Describe(first) : Message.Empty
+        let action = CureOfNote(finding) is { } cure ? ". " + StepText.Describe(cure) : Message.Empty
         group finding by finding.Evidence + action into same
         let members = string.Join(", ", same.SelectMany(one => one.Members))
         select members.Length == 0 ? same.Key : $"{members}: " + same.Key;
+
+    // If a note's own step is blocked, its first step only removes the blocker.
+    private static EtcdAction? CureOfNote(EtcdFinding finding)
+        => finding.IsProblem || finding.Actions.Any(step => step.Blocker.Length > 0) ? null : finding.Actions.ElementAtOrDefault(0);
 
     /// <summary>Returns a message as one line, for a monitoring system.</summary>
     public static string Line(Message message) => string.Join(' ', message.ToString().Split('\n').Select(line => line.Trim()));

@@ -214,20 +214,10 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
         EtcdFinding[] skipped = [.. isSkipped[true].Where(finding => !isRoutine || finding.Id != EtcdFindingId.CheckSkipped)];
         return
         [
-            .. Section("Note", [.. StatusSummary.Describe(isSkipped[false].Select(WithoutBorrowedStep))]),
+            .. Section("Note", [.. StatusSummary.Describe(isSkipped[false])]),
             .. Section("Release", [.. Optional(cluster.Advisories, "advisory", "advisories")]),
             .. Section("Skipped", [.. StatusSummary.Describe(Optional(skipped, "skipped check"))]),
         ];
-    }
-
-    // A step that only removes the blocker of a note's own step is no cure for that note, and its own finding shows it.
-    private EtcdFinding WithoutBorrowedStep(EtcdFinding note)
-    {
-        bool isBorrowed = note.Actions is [{ Command.Length: > 0 } first, ..] && IsBlocked(note)
-            && cluster.Findings.Any(other => !IsBlocked(other) && other.Actions.Any(step => step.Command == first.Command));
-        return isBorrowed ? note with { Actions = [] } : note;
-
-        static bool IsBlocked(EtcdFinding finding) => finding.Actions.Any(step => step.Timing == EtcdActionTiming.Blocked);
     }
 
     // Returns the items for the complete view, and otherwise counts them.

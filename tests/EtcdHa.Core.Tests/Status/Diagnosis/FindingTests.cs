@@ -744,6 +744,15 @@ public sealed class FindingTests
         Assert.Contains(status.Notes, note => note.EndsWith("-DisableBootstrap", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_note_does_not_offer_the_step_that_unblocks_its_command_as_its_cure()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(Casebook.Cases["member: removed with etcdctl"]());
+
+        Assert.Equal(EtcdActionKind.Refresh, status.Findings.Single(f => f.Id == BootstrapEnabled).Actions[0].Kind);
+        Assert.DoesNotContain(status.Notes, note => note.Contains("-Refresh", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(false, EtcdClusterState.Degraded)]
     [InlineData(true, EtcdClusterState.Ok)]
