@@ -1,6 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
-using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Status.Facts;
 
@@ -96,7 +95,7 @@ internal static class MemberStatuses
         return status with
         {
             StagingPath = facts.Staged.Path,
-            HostName = host?.HostName ?? status.Member?.SshTargetOrDefault().ToString(),
+            HostName = host?.HostName ?? status.Member?.Ssh?.ToString() ?? status.Member?.Address,
             Comparison = comparison,
             Reason = string.Join("; ", reasons.Where(reason => reason.Length > 0)),
         };
