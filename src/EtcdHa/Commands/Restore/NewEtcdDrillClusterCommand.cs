@@ -51,6 +51,12 @@ public sealed class NewEtcdDrillClusterCommand : RestoreCommand
 
     private protected override RestoreRequest Complete(RestoreRequest request)
     {
+        // A piped result brings the original's staging folder along.
+        if (StagingPath == TopologyTransformationAttribute.ResultsOf(Topology)?.StagingPath)
+        {
+            StagingPath = null;
+        }
+
         EtcdNameValue[] addresses = [.. Address.Select(pair => new EtcdNameValue(pair))];
         (string file, string staging, EtcdTopology? existing) = FilesIn(Destination, Name);
         EtcdTopology original = GivenTopology ?? TopologyIn(request.SnapshotPath!);

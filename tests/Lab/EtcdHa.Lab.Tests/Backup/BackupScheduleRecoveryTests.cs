@@ -63,6 +63,8 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
 
         EtcdScheduledBackup[] listed = [.. Succeed(List).As<EtcdScheduledBackup>()];
         Succeed($"{Rollback} -WhatIf");
+        Succeed($"{List} | Select-Object -First 1 | New-EtcdDrillCluster -ClusterName infra0,infra1,infra2 -Name drill -WhatIf "
+            + $"-Address infra0={LabEnvironment.Hosts(5)[3].Address}");
 
         Assert.Equal(2, listed.Where(backup => backup.IsVerified).DistinctBy(backup => backup.Member).Count());
         Assert.Equal(listed.Max(backup => backup.Time), Run("Get-EtcdCluster").As<EtcdClusterStatus>().Single().LastBackup);
