@@ -37,7 +37,7 @@ public sealed class ExampleTests : CommandTest
             + "| New-EtcdCertificateAuthority | New-EtcdCertificateSet");
         PwshResult result = Pwsh.Run(Command("Test-EtcdCluster.ps1", Folder["etcd.yaml"]));
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains("https://10.0.0.6:2379 infra0 False", result.Output, StringComparison.Ordinal);
+        Assert.Matches(@"https://10\.0\.0\.6:2379 +infra0 +False", result.Output);
     }
 
     [Fact]
