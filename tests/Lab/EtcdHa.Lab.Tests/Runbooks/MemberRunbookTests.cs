@@ -83,7 +83,7 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
             foreach ((int index, LabHost host) in Members.Index())
             {
                 member = host.Name;
-                runbook.Section("Move the data directory").RunUntil("the topology has the new directory");
+                runbook.SkipPast("the setting is changed").RunUntil("the topology has the new directory");
                 EtcdFinding[] remaining = [.. Succeed("(Get-EtcdCluster ./etcd.yaml).Findings | Where-Object IsProblem").As<EtcdFinding>()];
                 Assert.Equal(Members[index..].Select(h => h.Name), remaining.SelectMany(finding => finding.Members).Distinct().Order());
                 Assert.Contains("DataDirectoryMismatch", Workstation.Session.Run("Install-EtcdCluster ./etcd.yaml -WhatIf").ErrorIds);

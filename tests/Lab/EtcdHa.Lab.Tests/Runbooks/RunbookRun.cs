@@ -52,6 +52,14 @@ internal sealed partial class RunbookRun(string name, Workstation workstation, F
         return this;
     }
 
+    /// <summary>Goes to the item after a lab step, without running anything.</summary>
+    public RunbookRun SkipPast(string step)
+    {
+        _next = _items.ToList().FindIndex(item => item.Directive == step) + 1;
+        Assert.True(_next > 0, $"{name} has no step '{step}'.");
+        return this;
+    }
+
     /// <summary>Runs the blocks up to the next lab step, which must be the specified one. The caller then performs the step.</summary>
     /// <param name="step">The name of the step; null for the end of the runbook or the section.</param>
     /// <returns>The complete output of these blocks.</returns>

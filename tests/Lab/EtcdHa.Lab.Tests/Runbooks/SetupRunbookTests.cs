@@ -33,13 +33,10 @@ public sealed class SetupRunbookTests(OwnClusters clusters) : RunbookTest(cluste
         Install();
         using RunbookRun runbook = Open("change-setting.md");
 
-        runbook.Section("1. Edit the topology").RunUntil("etcd.yaml has the change");
+        runbook.RunUntil("etcd.yaml has the change");
         File.AppendAllText(Workstation.TopologyFile, File.ReadAllText(Workstation.Folder + "/change.yaml"));
 
-        runbook.RunToEnd();
-        runbook.Section("2. Preview the change").RunToEnd();
-        runbook.Section("3. Apply the change").RunToEnd();
-        runbook.Section("Verify").RunToEnd();
+        runbook.RunUntil("the setting is changed");
         RequireCluster(Members);
         Assert.All(Members, host => Assert.Contains("--metrics=extensive", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
         Assert.All(Members, host => Assert.Contains(
