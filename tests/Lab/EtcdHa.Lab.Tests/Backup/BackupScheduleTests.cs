@@ -16,20 +16,20 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
     public void A_timer_on_the_leader_takes_backups_that_can_be_copied_to_the_workstation_and_verified()
     {
         Assert.Equal(EtcdBackupScheduleState.Missing, Schedule("Get").State);
-        EtcdBackupSchedule schedule = Schedule("Register", "-Interval 15m -KeepLast 2");
+        EtcdBackupSchedule schedule = Schedule("Register", "-Interval 15m -KeepLast 2 -KeepDaily 0");
         LabHost leader = Leader;
         Assert.Equal((EtcdBackupScheduleState.Ok, TimeSpan.FromMinutes(15), ""), (schedule.State, schedule.Interval, schedule.Reason));
         string[] withBackup = [.. schedule.Hosts.Where(h => h.LastBackup is not null).Select(h => h.Member.Name)];
         Assert.Equal((2, true), (withBackup.Length, withBackup.Contains(leader.Name)));
         Assert.InRange(schedule.NextRun!.Value - schedule.Time, TimeSpan.Zero, TimeSpan.FromMinutes(17));
         string[] placed = [.. Hosts.Select(h => h.Fingerprint())];
-        Schedule("Register", "-Interval 15m -KeepLast 2");
+        Schedule("Register", "-Interval 15m -KeepLast 2 -KeepDaily 0");
         Assert.Equal(placed, Hosts.Select(h => h.Fingerprint()));
 
         // If the connection dropped before systemd reloaded a changed unit, the next run reloads it.
         const string Timer = "etcdha-backup.timer";
         leader.Root($"touch -d '+1 minute' /etc/systemd/system/{Timer}");
-        Schedule("Register", "-Interval 15m -KeepLast 2");
+        Schedule("Register", "-Interval 15m -KeepLast 2 -KeepDaily 0");
         Assert.Equal("no", leader.Root($"systemctl show -p NeedDaemonReload --value {Timer}"));
 
         // Back up every second until the first backup is pruned. Backups dated in the future, from a wrong clock, must be pruned too.
@@ -43,7 +43,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
             for try in $(seq 300); do [ -e "$first" ] || break; sleep 0.1; done
             [ ! -e "$first" ] && [ -z "$(ls {Folder} | grep -e -209)" ]
             """);
-        Schedule("Register", "-Interval 15m -KeepLast 2");
+        Schedule("Register", "-Interval 15m -KeepLast 2 -KeepDaily 0");
         Assert.Equal("2 600", leader.Root($"echo $(ls {Folder}/*.db | wc -l) $(stat -c %a {Folder}/*.db | sort -u)"));
 
         Session.Set("backups", Path.Combine(Cluster.Folder, "scheduled"));
