@@ -87,7 +87,7 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
         }
 
         // Download the latest backup too. After a break, only that backup has the present data.
-        DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
+        DateTimeOffset soon = context.Clock.GetUtcNow() + ScheduledBackup.ClockTolerance;
         ScheduledBackup? last = newest.Select(f => f.Backup)
             .TakeWhile(b => listed.ClusterOf(b) == listed.ClusterOf(newest[0].Backup))
             .Where(b => b.Time < soon).MaxBy(b => b.Time);

@@ -260,7 +260,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
     }
 
-    // A backup dated more than an hour ahead was taken with a wrong clock. It counts as the latest only if the host has no other.
+    // A backup that was taken with a wrong clock counts as the latest only if the host has no other.
     private static EtcdBackupScheduleHost Row(EtcdMember member, BackupTimerState found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = found switch
@@ -286,7 +286,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         {
             Interval = found.Interval,
             LastRun = found.LastRun,
-            LastBackup = own.OrderBy(b => b.Time > now.AddHours(1)).ThenByDescending(b => b.Time).FirstOrDefault()?.Time,
+            LastBackup = own.OrderBy(b => b.Time > now + ScheduledBackup.ClockTolerance)
+                .ThenByDescending(b => b.Time).FirstOrDefault()?.Time,
             NextRun = found.NextRun,
             LastCopy = found.LastCopy,
             IsCopyEncrypted = found.Settings?.Copy is { } copy ? copy.EncryptionCertificate is not null : null,

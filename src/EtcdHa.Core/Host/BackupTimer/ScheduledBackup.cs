@@ -12,6 +12,9 @@ namespace EtcdHa.Core.Host.BackupTimer;
 /// <param name="Revision">The revision just before the snapshot. The snapshot's own revision can be higher.</param>
 internal sealed partial record ScheduledBackup(string Path, string ClusterId, DateTimeOffset Time, long Revision)
 {
+    /// <summary>A backup that is dated further ahead was taken with a wrong clock, so its age is unknown.</summary>
+    public static readonly TimeSpan ClockTolerance = TimeSpan.FromHours(1);
+
     public static HostQuery<IReadOnlyList<ScheduledBackup>> Query { get; } = new(
         $$"""
         for file in {{BackupScript.Folder}}/*.db; do

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host.BackupTimer;
 
 namespace EtcdHa.Core.Status.Facts;
 
@@ -11,8 +12,7 @@ internal static class OwnBackups
     {
         foreach (ScheduledBackupCopy copy in facts.Copies.OfType<ScheduledBackupCopy>())
         {
-            // A backup dated more than an hour ahead was taken with a wrong clock, so its age is unknown.
-            if (copy is { Relation: Relation.History, Time: { } time } && time <= facts.Now.AddHours(1))
+            if (copy is { Relation: Relation.History, Time: { } time } && time <= facts.Now + ScheduledBackup.ClockTolerance)
             {
                 yield return (time, copy.Host);
             }
