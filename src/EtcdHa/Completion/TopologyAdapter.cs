@@ -71,7 +71,7 @@ public sealed class TopologyAdapter : PSPropertyAdapter
     /// <summary>Converts a value as the property's parameter would.</summary>
     internal static object? Convert(PropertyInfo property, object? value)
     {
-        var engine = (EngineIntrinsics)ScriptBlock.Create("$ExecutionContext").InvokeReturnAsIs().Unwrapped()!;
+        EngineIntrinsics engine = TopologyConverter.CurrentEngine();
         foreach (ArgumentTransformationAttribute transformation in TransformationsOf(property))
         {
             value = transformation.Transform(engine, value);

@@ -18,11 +18,9 @@ public sealed class TopologyConverter : PSTypeConverter
     /// <inheritdoc/>
     public override object ConvertFrom(object sourceValue, Type destinationType, IFormatProvider formatProvider, bool ignoreCase)
     {
-        // PowerShell gives a converter no session, but a relative path needs the session's location.
-        var engine = (EngineIntrinsics)ScriptBlock.Create("$ExecutionContext").InvokeReturnAsIs().Unwrapped()!;
         try
         {
-            return Read(engine, PathOf(sourceValue)!);
+            return Read(CurrentEngine(), PathOf(sourceValue)!);
         }
         catch (EtcdHaException e)
         {
@@ -36,6 +34,10 @@ public sealed class TopologyConverter : PSTypeConverter
     /// <inheritdoc/>
     public override object ConvertTo(object sourceValue, Type destinationType, IFormatProvider formatProvider, bool ignoreCase)
         => throw new NotSupportedException();
+
+    /// <summary>PowerShell gives a converter or an adapter no session, but a relative path needs the session's location.</summary>
+    internal static EngineIntrinsics CurrentEngine()
+        => (EngineIntrinsics)ScriptBlock.Create("$ExecutionContext").InvokeReturnAsIs().Unwrapped()!;
 
     /// <summary>Returns null if the value is not a path.</summary>
     internal static string? PathOf(object? value) => value.Unwrapped() switch
