@@ -31,7 +31,7 @@ internal static class SmallFile
         using StreamReader reader = new(new MemoryStream(content), new UTF8Encoding());
         string text = reader.ReadToEnd();
 
-        // The reader replaces invalid bytes with U+FFFD. That character is also valid text, so only the way back shows a replacement.
+        // The reader replaces invalid bytes with U+FFFD. That character is also valid text, so encode again to detect that.
         Encoding encoding = reader.CurrentEncoding;
         bool isIntact = content.AsSpan(encoding.Preamble.Length).SequenceEqual(encoding.GetBytes(text));
         int invalid = text.IndexOfAny(isIntact ? ['\0'] : ['\0', '\uFFFD']);
