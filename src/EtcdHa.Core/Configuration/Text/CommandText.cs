@@ -8,6 +8,9 @@ internal static partial class CommandText
     /// <summary>The name of the default staging folder, which is next to the topology file.</summary>
     public const string StagingName = "etcd-staging";
 
+    /// <summary>The backup folder in a command, if the operator has named none.</summary>
+    public const string BackupFolder = "./backups";
+
     // EtcdHa cannot know the name of the operator's variable.
     private const string Variable = "<your topology variable>";
 

@@ -105,8 +105,9 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         {
             string found = string.Join("; ", full.Select(d => $"{d.Member}: {EtcdHealthText.Size(d.SizeBefore)}"
                 + (d.Quota is { } quota ? $" of {EtcdHealthText.Size(quota)}" : ", quota unknown")));
-            CommandLine backup = CommandText.WithStaging(context.Topology, context.StagingPath, "Backup-EtcdCluster", "-Path './backups'");
-            CommandLine listUsage = backup.WithPaths("./backups").Append("| Test-EtcdSnapshot -Usage");
+            string path = $"-Path {CommandText.Quote(CommandText.BackupFolder)}";
+            CommandLine backup = CommandText.WithStaging(context.Topology, context.StagingPath, "Backup-EtcdCluster", path);
+            CommandLine listUsage = backup.WithPaths(CommandText.BackupFolder).Append("| Test-EtcdSnapshot -Usage");
             throw new EtcdClusterException(EtcdError.DatabaseQuotaExceeded, context.Topology, found, listUsage);
         }
     }

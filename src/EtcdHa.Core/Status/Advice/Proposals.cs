@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Cluster.Rules.OtherTools;
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Host.PrintedCommands;
@@ -167,7 +168,7 @@ internal sealed partial class Proposals(StatusFacts facts)
     {
         CmdletCall backup = new("Backup-EtcdCluster")
         {
-            Arguments = [("Path", backupFolder ?? "./backups")],
+            Arguments = [("Path", backupFolder ?? CommandText.BackupFolder)],
             PipedTo = "Test-EtcdSnapshot -Usage",
         };
         return new("To find unneeded keys, take a backup and list its size by resource type and namespace.", backup)
@@ -244,7 +245,7 @@ internal sealed partial class Proposals(StatusFacts facts)
     }
 
     public Proposal Backup(string description) => new Proposal(description, "Backup-EtcdCluster").As(EtcdActionKind.Backup)
-        .When(facts.HasQuorum && !facts.View.IsCorrupt).With("Path", facts.BackupFolder ?? "./backups");
+        .When(facts.HasQuorum && !facts.View.IsCorrupt).With("Path", facts.BackupFolder ?? CommandText.BackupFolder);
 
     public Proposal DisableBootstrap()
     {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using EtcdHa.Core.Cluster.History;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Host.DataDirectory;
@@ -206,7 +207,7 @@ internal static class RestoreAdvice
         {
             return new Proposal($"Download {copy}, and then run Get-EtcdCluster with that folder in -BackupPath.", "Copy-EtcdBackup")
                 .As(EtcdActionKind.FetchCopy)
-                .With("Path", facts.BackupFolder ?? "./backups").With("Member", onHost.Host.Name).With("Source", copy.Path);
+                .With("Path", facts.BackupFolder ?? CommandText.BackupFolder).With("Member", onHost.Host.Name).With("Source", copy.Path);
         }
 
         return Proposals.Manual(Effect.Reads, $"Decrypt {copy.Path} with Unprotect-EtcdSnapshot, and run this command again.")

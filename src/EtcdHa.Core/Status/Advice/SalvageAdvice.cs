@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.History;
+using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Status.Facts;
 
@@ -94,7 +95,7 @@ internal static class SalvageAdvice
             Kind = EtcdActionKind.FetchCopy,
             Sequel = "Then run Get-EtcdCluster with that folder in -BackupPath. See about_EtcdHa_DamagedDatabase.",
         };
-        step = step.With("Path", facts.BackupFolder ?? "./backups");
+        step = step.With("Path", facts.BackupFolder ?? CommandText.BackupFolder);
         if (copy is HostCopy onHost)
         {
             step = step.With("Member", onHost.Host.Name);
