@@ -48,6 +48,16 @@ internal static partial class TopologyResolver
         };
     }
 
+    /// <summary>
+    /// For the next steps of an error. Their commands name the file, so they must come from the data directory that the file has. A
+    /// variable has the old one while the operator moves the data.
+    /// </summary>
+    public static EtcdTopology ResolveForAdvice(EtcdTopology topology)
+    {
+        EtcdTopology? file = IfSameCluster(TopologyFiles.TryLoadFileOf(topology), topology);
+        return file is null ? topology : topology with { DataDir = file.DataDir };
+    }
+
     /// <summary>For the facts of a restore, which starts without the recorded backup schedule, but installs it.</summary>
     public static EtcdTopology ResolveForRestoreGuard(EtcdTopology topology, string stagingPath)
     {

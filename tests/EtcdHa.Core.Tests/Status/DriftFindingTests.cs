@@ -82,6 +82,21 @@ public sealed class DriftFindingTests
         Assert.All(findings, f => Assert.Equal(["Import-EtcdCluster", "Install-EtcdCluster"], f.Actions.Select(a => a.Cmdlet)));
     }
 
+    [Theory]
+    [InlineData("/srv/etcd")]
+    [InlineData("/etc/kubernetes/manifests/etcd.yaml")]
+    public void A_changed_data_directory_leads_to_its_runbook_and_to_no_correction_by_hand(string path)
+    {
+        StatusFacts moving = Healthy with { Topology = Healthy.Topology with { DataDir = "/srv/etcd" } };
+        StatusFacts facts = moving.WithHosts(host => host with { FileChecks = [DetailedFacts.File(moving, host, path, "differs")] });
+
+        ILookup<EtcdFindingId, EtcdFinding> findings = Problems(facts).ToLookup(finding => finding.Id);
+
+        Assert.Equal(["about_EtcdHa_ChangeSetting"], findings[DangerousSetting].Select(finding => finding.Runbook).Distinct());
+        Assert.NotEmpty(findings[FileInvalid]);
+        Assert.Empty(findings[FileInvalid].SelectMany(finding => finding.Actions));
+    }
+
     [Fact]
     public void An_unverified_newest_backup_recommends_another_backup()
     {

@@ -35,6 +35,10 @@ internal static class ErrorProposals
     public static IEnumerable<Proposal> Resolve(StatusFacts facts, EtcdHaException error, EtcdMember member)
         => CommandsFor(facts, error).Append(Proposals.Manual(EffectOfAdvice(error), error.Advice, member));
 
+    /// <summary>Returns the runbook for a finding that reports this error; null for that of the finding's ID.</summary>
+    public static string? RunbookFor(StatusFacts facts, EtcdHaException error)
+        => error.Id == DataDirectoryMismatch && facts.Topology.ManagedBy == EtcdManager.EtcdHa ? "about_EtcdHa_ChangeSetting" : null;
+
     public static IEnumerable<Proposal> CommandsFor(StatusFacts facts, EtcdHaException error)
     {
         if (FindCommand(error) is { } command)

@@ -1,8 +1,10 @@
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Status.Advice;
 using EtcdHa.Core.Status.Facts;
 using static EtcdHa.EtcdFindingId;
@@ -211,6 +213,14 @@ internal static class DriftFindings
 
     private static Proposal[] StepsToFixFile(StatusFacts facts, EtcdFileCheck file)
     {
+        // With the topology's manifest, etcd would start without its data. The finding about the data directory has the remedy.
+        bool isAboutData = file.Path == MemberItems.ManifestPath || file.Path == facts.Topology.DataDir;
+        HostEtcd host = facts.HostOf(file.Member)!.Etcd;
+        if (isAboutData && NextStartRule.DataElsewhere(file.HostName, facts.Topology, file.Member, host) is not null)
+        {
+            return [];
+        }
+
         bool isPlanned =
             facts.Drift.OrNull?.Steps.Any(change => change.Member?.Name == file.Member.Name && change.Target == file.Path) == true;
         if (isPlanned)

@@ -116,7 +116,10 @@ internal static class HostFindings
             steps = [ReinstallManifest(facts, host).When(isManaged).OrElse(steps[0])];
         }
 
-        yield return new Finding(DangerousSetting, Warning, member.Name, danger.MessageWithout(member.Name), steps);
+        yield return new Finding(DangerousSetting, Warning, member.Name, danger.MessageWithout(member.Name), steps)
+        {
+            Runbook = ErrorProposals.RunbookFor(facts, danger),
+        };
     }
 
     private static bool IsReportedElsewhere(StatusFacts facts, ExaminedHost host, EtcdHostException danger)

@@ -185,7 +185,10 @@ internal static class MemberFindings
         }
 
         EtcdHostException error = NextStartRule.DataUnavailable(member.Name, facts.Topology, member, host.Etcd)!;
-        return new Finding(MemberDataUnavailable, Warning, member.Name, reason, ErrorProposals.Resolve(facts, error, member));
+        return new Finding(MemberDataUnavailable, Warning, member.Name, reason, ErrorProposals.Resolve(facts, error, member))
+        {
+            Runbook = ErrorProposals.RunbookFor(facts, error),
+        };
     }
 
     private static Finding? DiagnoseSilentMember(StatusFacts facts, EtcdMember member, ExaminedHost? host, string reason)

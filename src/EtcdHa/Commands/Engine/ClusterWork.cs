@@ -289,7 +289,7 @@ internal sealed class ClusterWork(
 
     /// <summary>If the query fails, the status gives the reason.</summary>
     public Task<EtcdClusterStatus> ReadStatusAsync(StatusOptions options, CancellationToken cancellationToken)
-        => pipeline.RepeatAfterPromptAsync(() => Reader(options).ReadAsync(topology, stagingPath, cancellationToken));
+        => ReadStatusAsync(topology, options, cancellationToken);
 
     // An operator who raises -Timeout wants to wait for slow logins too.
     private ClusterStatusReader Reader(StatusOptions options) => new(
@@ -355,7 +355,10 @@ internal sealed class ClusterWork(
 
     // This command still holds the locks.
     private Task<EtcdClusterStatus> ReadStatusForAdviceAsync(CancellationToken cancellationToken)
-        => ReadStatusAsync(new() { IgnoresLocks = true }, cancellationToken);
+        => ReadStatusAsync(TopologyResolver.ResolveForAdvice(topology), new() { IgnoresLocks = true }, cancellationToken);
+
+    private Task<EtcdClusterStatus> ReadStatusAsync(EtcdTopology cluster, StatusOptions options, CancellationToken cancellationToken)
+        => pipeline.RepeatAfterPromptAsync(() => Reader(options).ReadAsync(cluster, stagingPath, cancellationToken));
 
     private void WriteErrors(IReadOnlyList<Failure> failures)
     {

@@ -90,8 +90,18 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
                 Assert.NotEqual(0, host.TryRoot(move).ExitCode);
 
                 runbook.RunUntil("the member has stopped");
+                Assert.Contains(EtcdFindingId.MemberDataUnavailable, FindingsOf(member));
                 host.Root(move);
                 runbook.RunUntil("the data is copied");
+                Assert.Contains(EtcdFindingId.MemberDown, FindingsOf(member));
+                if (index == 0)
+                {
+                    string early = $"Stop-EtcdMember $before -Member {Members[1].Name} -HealthTimeout 1 -Confirm:$false";
+                    string advice = Succeed($"try {{ {early} }} catch {{ $_.ErrorDetails.RecommendedAction }}").As<string>().Single();
+                    Assert.Contains("Install-EtcdCluster", advice, StringComparison.Ordinal);
+                    Assert.DoesNotContain("Repair-EtcdMember", advice, StringComparison.Ordinal);
+                }
+
                 runbook.RunToEnd();
                 host.Root("test -d /var/lib/etcd.moved/member && ls -l /proc/$(pgrep -x etcd)/fd | grep /srv/etcd/member/snap/db");
             }
@@ -107,6 +117,9 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
         RequireCluster(Members);
         RequireTrue("(Get-EtcdCluster ./etcd.yaml).IsOk -and (Compare-EtcdCluster ./etcd.yaml -Quiet)");
         Assert.All(Members, host => host.Root("systemctl start etcdha-backup"));
+
+        IEnumerable<EtcdFindingId> FindingsOf(string name) => Succeed("(Get-EtcdCluster ./etcd.yaml).Findings").As<EtcdFinding>()
+            .Where(finding => finding.Members.Contains(name)).Select(finding => finding.Id);
 
         List<string> WriteUntil(CancellationToken stopped)
         {
