@@ -6032,7 +6032,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>With a topology, the cmdlet lists the scheduled backups on the hosts. It downloads nothing, and also works if etcd is down. Pipe the results to Copy-EtcdBackup, or one result to Restore-EtcdCluster. A host that cannot be searched gets an error. Without arguments, the cmdlet lists the current location, or else the hosts of ./etcd.yaml if that location has no backups.</maml:para>
+      <maml:para>With a topology, the cmdlet lists the scheduled backups on the hosts. It downloads nothing, and also works if etcd is down. Pipe the results to Copy-EtcdBackup, or one result to Restore-EtcdCluster. A host that cannot be searched gets an error, after the results. Without arguments, the cmdlet lists the current location, or else the hosts of ./etcd.yaml if that location has no backups.</maml:para>
       <maml:para>In a folder, the cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of its files. Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</maml:para>
       <maml:para>If a backup's metadata is damaged or from a newer version of EtcdHa, the backup is listed last, with a warning. Its Problem property has the reason.</maml:para>
       <maml:para>Backups are sorted by revision, so a late backup of old data does not come first. Those since the last restore come first, followed by the earlier ones. Backups from after a loss of data that you have not confirmed come later, and those of other copies of the cluster come last. To restore the cluster's own newest data, give Restore-EtcdCluster the folder.</maml:para>

@@ -35,9 +35,14 @@ internal static class WorkstationFile
 
     private static string? Find(string path)
     {
+        if (Directory.Exists(path))
+        {
+            throw Unreadable(new IOException("it is a folder"), path);
+        }
+
         try
         {
-            return File.Exists(path) || Directory.Exists(path) ? FileRetry.Read(path, SmallFile.ReadText) : null;
+            return File.Exists(path) ? FileRetry.Read(path, SmallFile.ReadText) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

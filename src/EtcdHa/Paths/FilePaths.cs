@@ -1,3 +1,5 @@
+using EtcdHa.Core.Features.Backup;
+
 namespace EtcdHa.Paths;
 
 /// <summary>
@@ -9,10 +11,15 @@ internal static class FilePaths
     /// <summary>Returns the existing files and folders that a <c>-Path</c> or <c>-LiteralPath</c> value matches.</summary>
     /// <param name="path">Wildcards are expanded only below the last folder that exists, and not if the whole path exists.</param>
     /// <param name="literal">Whether wildcards are never expanded.</param>
-    /// <exception cref="EtcdStagingException">The path does not exist (<c>PathNotFound</c>) or is not a file system path
-    /// (<c>PathNotFileSystem</c>).</exception>
+    /// <exception cref="EtcdStagingException">The path does not exist (<c>PathNotFound</c>), is not a file system path
+    /// (<c>PathNotFileSystem</c>), or is that of a backup on a host (<c>BackupOnHost</c>).</exception>
     public static IReadOnlyList<string> Existing(PSCmdlet cmdlet, string path, bool literal)
     {
+        if (HostBackups.Locate(path) is (string member, string source))
+        {
+            throw new EtcdStagingException(EtcdError.BackupOnHost, source, member);
+        }
+
         string absolute = New(cmdlet, path);
         if (Path.Exists(absolute))
         {

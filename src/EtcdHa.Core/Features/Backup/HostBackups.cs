@@ -37,6 +37,13 @@ internal sealed class HostBackups(
            select new EtcdHostException(EtcdError.HostFileUnreadable, host.Member, host.Host.ReadFailure) { Subject = host.Member },
     ];
 
+    /// <summary>Splits an <see cref="EtcdScheduledBackup.BackupPath"/>; null for any other path.</summary>
+    public static (string Member, string Source)? Locate(string path)
+    {
+        int colon = path.IndexOf($":{BackupScript.Folder}/", StringComparison.Ordinal);
+        return colon > 0 ? (path[..colon], path[(colon + 1)..]) : null;
+    }
+
     public static async Task<HostBackups> ReadAsync(
         ClusterContext context, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using EtcdHa.Completion;
 using EtcdHa.Core.Configuration.Text;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
@@ -9,8 +11,8 @@ namespace EtcdHa.Commands;
 /// <summary>Lists the backups on a cluster's hosts or in a folder, newest first. Shows whether they are verified.</summary>
 /// <remarks>
 /// <para>With a topology, the cmdlet lists the scheduled backups on the hosts. It downloads nothing, and also works if etcd is down. Pipe
-/// the results to Copy-EtcdBackup, or one result to Restore-EtcdCluster. A host that cannot be searched gets an error. Without arguments,
-/// the cmdlet lists the current location, or else the hosts of ./etcd.yaml if that location has no backups.</para>
+/// the results to Copy-EtcdBackup, or one result to Restore-EtcdCluster. A host that cannot be searched gets an error, after the results.
+/// Without arguments, the cmdlet lists the current location, or else the hosts of ./etcd.yaml if that location has no backups.</para>
 /// <para>In a folder, the cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of its files.
 /// Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</para>
 /// <para>If a backup's metadata is damaged or from a newer version of EtcdHa, the backup is listed last, with a warning. Its Problem
@@ -78,12 +80,10 @@ public sealed class GetEtcdBackupCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        HostBackups found = await HostBackups.ReadAsync(cluster.Context, cluster.Members, cancellationToken);
-        foreach (EtcdHostException error in found.Unread)
-        {
-            cluster.Events.HostFailed((EtcdMember)error.Subject!, error);
-        }
-
+        // The errors follow the results, so that a script that stops at an error still gets the backups of the other hosts.
+        ConcurrentQueue<Failure> failures = [];
+        RunEvents events = cluster.Events with { HostFailed = (member, error) => failures.Enqueue(new(error, member)) };
+        HostBackups found = await HostBackups.ReadAsync(cluster.Context with { Events = events }, cluster.Members, cancellationToken);
         EtcdScheduledBackup[] backups = [.. found.Describe(cluster.StagingPath)];
         if (backups.Length == 0)
         {
@@ -92,6 +92,10 @@ public sealed class GetEtcdBackupCommand : ClusterCommand
         }
 
         cluster.Pipeline.WriteObjects(backups);
+        foreach (Failure failure in failures.Concat(found.Unread.Select(error => new Failure(error, (EtcdMember)error.Subject!))))
+        {
+            cluster.Events.HostFailed(failure.Member!, failure.Error);
+        }
     }
 
     private bool IsInFolderOfCluster()

@@ -1,15 +1,13 @@
 using System.Collections;
 using EtcdHa.Completion;
-using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Configuration.Text;
+using EtcdHa.Core.Features.Backup;
 
 namespace EtcdHa.Commands;
 
 /// <summary>Runs Copy-EtcdBackup for a restore whose backup is still on a host. Disposing it deletes the download of a preview.</summary>
 internal sealed class HostBackupDownload(string member, string source) : IDisposable
 {
-    // The folder that the status names in its own Copy-EtcdBackup commands.
-    private const string Folder = "./backups";
-
     private static readonly string[] SharedParameters =
     [
         nameof(ClusterCommand.StagingPath), nameof(ClusterCommand.Credential), nameof(ClusterCommand.SudoPassword),
@@ -20,10 +18,7 @@ internal sealed class HostBackupDownload(string member, string source) : IDispos
 
     /// <summary>Returns null unless the path is an <see cref="EtcdScheduledBackup.BackupPath"/>.</summary>
     public static HostBackupDownload? Of(string backupPath)
-    {
-        int colon = backupPath.IndexOf($":{BackupScript.Folder}/", StringComparison.Ordinal);
-        return colon > 0 ? new(backupPath[..colon], backupPath[(colon + 1)..]) : null;
-    }
+        => HostBackups.Locate(backupPath) is (string member, string source) ? new(member, source) : null;
 
     /// <summary>Returns the path of the downloaded snapshot.</summary>
     public string Run(PSCmdlet restore, EtcdTopology topology, bool isPreview)
@@ -32,7 +27,7 @@ internal sealed class HostBackupDownload(string member, string source) : IDispos
         Hashtable parameters = new()
         {
             [nameof(CopyEtcdBackupCommand.Topology)] = topology,
-            [nameof(CopyEtcdBackupCommand.Path)] = _temporary?.FullName ?? Folder,
+            [nameof(CopyEtcdBackupCommand.Path)] = _temporary?.FullName ?? CommandText.BackupFolder,
             [nameof(CopyEtcdBackupCommand.Member)] = member,
             [nameof(CopyEtcdBackupCommand.Source)] = source,
             ["WhatIf"] = false,

@@ -1,3 +1,4 @@
+using System.Management.Automation;
 using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
@@ -36,5 +37,31 @@ public sealed class GetEtcdBackupTests : CommandTest
             """);
 
         Assert.Equal("prod", One<EtcdBackup>(Describe + command).Cluster);
+    }
+
+    [Theory]
+    [InlineData("Test-EtcdSnapshot")]
+    [InlineData("Compare-EtcdSnapshot -Topology ./etcd.yaml")]
+    public void A_command_that_reads_only_local_files_asks_for_the_download_of_a_backup_on_a_host(string command)
+    {
+        const string Row = """
+            [EtcdHa.EtcdScheduledBackup] @{
+                Topology = $topology; Cluster = 'prod'; Time = '2026-12-23'; Revision = 7; ClusterId = 'beef'
+                Member = $topology.Members[0]; Source = '/var/lib/etcdha/backups/a.db'; StagingPath = './etcd-staging'
+            }
+            """;
+
+        ErrorRecord error = Assert.Single(Session.Invoke($"{Describe} try {{ {Row} | {command} -ErrorAction Stop }} catch {{ $_ }}")
+            .As<ErrorRecord>());
+
+        Assert.StartsWith("BackupOnHost,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_folder_in_place_of_the_topology_is_called_a_folder()
+    {
+        Folder.Write("prod/etcd.yaml", "");
+
+        Wording.Mentions(Refusal("Get-EtcdCluster ./prod", "TopologyFileUnreadable", "GetEtcdCluster").Exception.Message, "is a folder");
     }
 }

@@ -74,6 +74,15 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
         hosts.Single(host => host.Name == listed[1].Member.Name).Root($"truncate -s 4096 {listed[1].Source}");
         Assert.Equal([true, false], Succeed(List).As<EtcdScheduledBackup>().Select(backup => backup.IsVerified));
 
+        LabHost idle = hosts.Single(host => listed.All(backup => backup.Member.Name != host.Name));
+        string withDeadHost = $$"""
+            $topology = Import-EtcdTopology $file
+            $dead = New-EtcdMember {{idle.Name}} {{idle.Address}} -SshTarget 127.0.0.1:1
+            $topology.Members = @($topology.Members | Where-Object Name -NE {{idle.Name}}) + $dead
+            try { Get-EtcdBackup $topology -StagingPath $staging -ErrorAction Stop | ForEach-Object { 'row' } } catch { 'error' }
+            """;
+        Assert.Equal(["row", "row", "error"], Succeed(withDeadHost).As<string>());
+
         Succeed($"{Rollback} -Confirm:$false");
         Assert.Empty(hosts[0].Ctl("ctl get unwanted --command-timeout=30s"));
         Assert.Single(Directory.GetFiles(folder + "/backups", "*.db"));
