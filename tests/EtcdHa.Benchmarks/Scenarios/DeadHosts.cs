@@ -72,11 +72,7 @@ internal static class DeadHosts
             };
         }
 
-        yield return new("Largest error in the `Duration` that these restores report", [unreported.Max()])
-        {
-            Target = 1000,
-            IsForDevelopers = true,
-        };
+        yield return new("Largest error in the `Duration` that these restores report", [unreported.Max()]) { Target = 1000 };
 
         async Task<double> RestoreSurvivorAsync(LabCluster cluster)
         {

@@ -24,7 +24,7 @@ internal static class NewCluster
             () => BuildOnRealKubeletsAsync(ReadmePipeline),
             () => BuildOnRealKubeletsAsync(Install));
         double[] guideAndRestarts = [.. took[0].Zip(took[1], (guide, restarts) => guide + restarts)];
-        yield return new("The README's pipeline", took[2], Rival, guideAndRestarts) { Target = 0.5 };
+        yield return new("The README's pipeline", took[2], Rival, guideAndRestarts) { Target = 0.5, IsHeadline = true };
         yield return new("The README's pipeline", took[2], "the guide alone, which leaves bootstrapping on", took[0]) { Target = 1 };
         yield return new("`Install-EtcdCluster`", took[3], Rival, guideAndRestarts) { Target = 0.5 };
 

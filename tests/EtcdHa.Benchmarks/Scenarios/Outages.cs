@@ -9,8 +9,9 @@ internal static class Outages
         await cluster.RivalAsync("create_object", "saved");
         await Recovery.BackUpAsync(bench.Warm, cluster);
         await cluster.RivalAsync("create_object", "discarded");
-        yield return await MeasureAsync(
+        Row row = await MeasureAsync(
             bench, cluster, rounds, "A single node from a snapshot", "damage_database", "restore_node", Recovery.Restore(cluster));
+        yield return row with { IsHeadline = true };
     }
 
     public static async IAsyncEnumerable<Row> SurvivorAsync(Bench bench, int rounds)
@@ -40,9 +41,10 @@ internal static class Outages
         await cluster.RivalAsync("create_object", "saved");
         await Recovery.BackUpAsync(bench.Warm, cluster);
         await cluster.RivalAsync("create_object", "discarded");
-        yield return await MeasureAsync(
+        Row row = await MeasureAsync(
             bench, cluster, rounds, "A rollback of external etcd", fault: null, "roll_back_external",
             $"{Recovery.Restore(cluster)} -Rollback");
+        yield return row with { Target = 0.5, IsHeadline = true };
     }
 
     private static async Task<LabCluster> StackedAsync(Bench bench, params string[] nodes)

@@ -10,12 +10,12 @@ internal static class Recovery
 
     public static async IAsyncEnumerable<Row> BackupAsync(Bench bench, int rounds)
     {
-        yield return await BackupRowAsync(bench, rounds, Megabytes);
+        yield return await BackupRowAsync(bench, rounds, Megabytes) with { IsHeadline = true };
     }
 
     public static async IAsyncEnumerable<Row> RestoreAsync(Bench bench, int rounds)
     {
-        yield return await RestoreRowAsync(bench, rounds, Megabytes);
+        yield return await RestoreRowAsync(bench, rounds, Megabytes) with { IsHeadline = true };
     }
 
     public static async IAsyncEnumerable<Row> LargeAsync(Bench bench, int rounds)
@@ -75,7 +75,7 @@ internal static class Recovery
         List<double>[] took = await Rounds.TakeAsync(rounds, () => BackUpAsync(bench.Warm, cluster), () => cluster.RivalAsync("backup"));
         return new($"Verified backup, {Size(megabytes)}", took[0], "`etcdctl snapshot save`, `etcdutl snapshot status`", took[1])
         {
-            Target = 1,
+            Target = 0.7,
         };
     }
 
@@ -84,7 +84,7 @@ internal static class Recovery
         LabCluster cluster = await BackedUpClusterAsync(bench, megabytes);
         List<double>[] took = await Rounds.TakeAsync(
             rounds, () => cluster.RivalAsync("restore"), () => LoseDataAndRestoreAsync(bench.Warm, cluster));
-        return new($"Restore, {Size(megabytes)}", took[1], "parallel copy, `etcdutl snapshot restore`, start", took[0]) { Target = 1.5 };
+        return new($"Restore, {Size(megabytes)}", took[1], "parallel copy, `etcdutl snapshot restore`, start", took[0]) { Target = 1 };
     }
 
     private static string Size(int megabytes) => megabytes < 1000 ? $"{megabytes} MB" : $"{(megabytes + 500) / 1000} GB";

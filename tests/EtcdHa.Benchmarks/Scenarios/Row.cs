@@ -10,11 +10,6 @@ namespace EtcdHa.Benchmarks.Scenarios;
 internal sealed record Row(string What, IReadOnlyList<double> Samples, string? Rival = null, IReadOnlyList<double>? RivalSamples = null)
 {
     public const string Heading = """
-        | Operation | EtcdHa | Compared with | Time | Result |
-        | --- | --: | --- | --: | --: |
-        """;
-
-    public const string HeadingWithTarget = """
         | Operation | EtcdHa | Compared with | Time | Result | Target |
         | --- | --: | --- | --: | --: | --- |
         """;
@@ -33,8 +28,8 @@ internal sealed record Row(string What, IReadOnlyList<double> Samples, string? R
     /// <summary>Whether the rival's fastest round counts, instead of its median.</summary>
     public bool TakesFastestRival { get; init; }
 
-    /// <summary>Whether docs/speed.md leaves the row out.</summary>
-    public bool IsForDevelopers { get; init; }
+    /// <summary>Whether the row stands in docs/speed.md, instead of the benchmark's README.md.</summary>
+    public bool IsHeadline { get; init; }
 
     /// <summary>The upper limit for the result, or for the value if there is no rival.</summary>
     public required double Target { get; init; }
@@ -54,7 +49,13 @@ internal sealed record Row(string What, IReadOnlyList<double> Samples, string? R
         }
     }
 
-    public string WithoutTarget()
+    public override string ToString()
+    {
+        string limit = RivalSamples is null ? Amount(Target) : Invariant($"{Target:0.0}");
+        return $"{WithoutTarget()} {limit}, {(Result <= Target ? "met" : "**missed**")} |";
+    }
+
+    private string WithoutTarget()
     {
         if (RivalSamples is null)
         {
@@ -64,12 +65,6 @@ internal sealed record Row(string What, IReadOnlyList<double> Samples, string? R
         string shown = CountsTimeouts ? Invariant($"{Result:+0.0;-0.0;0.0} timeouts") : Invariant($"{Result:0.00} times");
         string basis = TakesFastestRival ? " over the fastest round" : "";
         return $"| {What} | {Summary(Samples)} | {Rival} | {Summary(RivalSamples)} | {shown}{basis} |";
-    }
-
-    public override string ToString()
-    {
-        string limit = RivalSamples is null ? Amount(Target) : Invariant($"{Target:0.0}");
-        return $"{WithoutTarget()} {limit}, {(Result <= Target ? "met" : "**missed**")} |";
     }
 
     private static double Median(IEnumerable<double> values)

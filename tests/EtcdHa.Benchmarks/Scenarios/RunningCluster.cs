@@ -61,7 +61,7 @@ internal static class RunningCluster
     }
 
     private static Row CountRow(string what, IReadOnlyList<double> counts, int limit)
-        => new(what, counts) { Unit = "", Target = limit, IsForDevelopers = true };
+        => new(what, counts) { Unit = "", Target = limit };
 
     // A scheduled job starts a new pwsh for each run.
     private static async Task<double> CountOkAsync(Bench bench, LabCluster[] clusters)

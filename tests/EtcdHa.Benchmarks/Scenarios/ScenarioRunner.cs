@@ -46,7 +46,7 @@ internal static class ScenarioRunner
 
         using Bench bench = await Bench.OpenAsync(module);
         string machine = $"{Environment.ProcessorCount} cores, {RuntimeInformation.OSDescription}";
-        Console.WriteLine($"{machine}\n\n{Row.HeadingWithTarget}");
+        Console.WriteLine($"{machine}\n\n{Row.Heading}");
         List<ScenarioResult> results = [];
         ScenarioResult.Write(file, results);
         bool hasFailed = false;

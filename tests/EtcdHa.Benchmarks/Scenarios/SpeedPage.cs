@@ -15,17 +15,16 @@ internal static class SpeedPage
         ScenarioResult[] results = [.. ScenarioRunner.Names.SelectMany(name => newestFirst.Where(r => r.Scenario == name).Take(1))];
         ScenarioResult.Write(recordFile, results);
 
-        IEnumerable<string> runs = results.Select(r => FormattableString.Invariant($"on {r.Date:yyyy-MM-dd} with {r.Machine}")).Distinct();
-        string measured = $"Measured {string.Join(", and ", runs)}.";
-        Row[] rows = [.. results.SelectMany(result => result.Rows)];
-        Write(
-            Path.Combine(repository, "docs", "speed.md"),
-            [Row.Heading, .. rows.Where(row => !row.IsForDevelopers).Select(row => row.WithoutTarget()), "", measured]);
-        Write(Path.Combine(folder, "README.md"), [Row.HeadingWithTarget, .. rows.Select(row => row.ToString()), "", measured]);
+        Write(Path.Combine(repository, "docs", "speed.md"), results, row => row.IsHeadline);
+        Write(Path.Combine(folder, "README.md"), results, row => !row.IsHeadline);
     }
 
-    private static void Write(string page, string[] lines)
+    private static void Write(string page, ScenarioResult[] results, Func<Row, bool> isShown)
     {
+        ScenarioResult[] shown = [.. results.Where(result => result.Rows.Any(isShown))];
+        IEnumerable<string> machines = shown.Select(result => result.Machine).Distinct();
+        IEnumerable<string> rows = shown.SelectMany(result => result.Rows).Where(isShown).Select(row => row.ToString());
+        string[] lines = [Row.Heading, .. rows, "", $"Measured with {string.Join(", and with ", machines)}."];
         if (File.ReadAllText(page).Split([Begin, End], StringSplitOptions.None) is not [var before, _, var after])
         {
             throw new InvalidDataException($"{page} must contain the lines '{Begin}' and '{End}'.");
