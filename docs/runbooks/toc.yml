@@ -29,12 +29,12 @@
 - name: Background
 - href: ../concepts.md
 - href: ../safety.md
-- href: ../guarantees.md
 - href: ../operations.md
 - href: ../kubeadm-guide.md
 - href: ../ssh.md
 - name: Reference
 - href: ../topology.md
+- href: ../input.md
 - href: ../findings.md
 - href: ../errors.md
 - href: ../platforms.md

@@ -18,7 +18,7 @@ internal sealed record RunbookItem(string Directive, string Language, string Cod
         => Directive.StartsWith(keyword + " ", StringComparison.Ordinal) ? Directive[(keyword.Length + 1)..] : null;
 }
 
-/// <summary>A Markdown file in docs/runbooks. tests/Lab/README.md describes the format.</summary>
+/// <summary>A Markdown file in docs/runbooks. This folder's README.md describes the format.</summary>
 internal sealed partial class RunbookPage(string name)
 {
     public static string Folder { get; } = Path.Combine(BuiltModule.Root, "docs", "runbooks");

@@ -3,7 +3,7 @@ using EtcdHa.Lab.Tests.Lab;
 namespace EtcdHa.Lab.Tests.Sequences;
 
 /// <summary>
-/// Rule a: no acknowledged write is lost. Rule b: revisions never decrease, and all members serve the same data. docs/guarantees.md lists
+/// Rule a: no acknowledged write is lost. Rule b: revisions never decrease, and all members serve the same data. docs/safety.md lists
 /// every exception in this class.
 /// </summary>
 internal sealed class DataRules(Clients clients)

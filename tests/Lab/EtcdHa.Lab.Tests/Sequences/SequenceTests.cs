@@ -3,7 +3,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Sequences;
 
-/// <summary>Random sequences of commands and faults. tests/Lab/README.md describes the rules and the environment variables.</summary>
+/// <summary>Random sequences of commands and faults. This folder's README.md describes the scripts and the environment variables.</summary>
 [Collection<OwnCluster>]
 public sealed class SequenceTests(OwnClusters clusters)
 {

@@ -1,6 +1,6 @@
 namespace EtcdHa.Lab.Tests.Sequences;
 
-/// <summary>A broken rule. tests/Lab/README.md lists the rules.</summary>
+/// <summary>A broken rule. tests/Soak.md lists the rules.</summary>
 internal sealed class ViolationException(string rule, string message) : Exception($"rule {rule}: {message}")
 {
     public string Rule => rule;
