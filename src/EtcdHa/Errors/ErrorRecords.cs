@@ -34,6 +34,7 @@ internal static class ErrorRecords
             [EtcdError.SnapshotUnwritable] = ErrorCategory.WriteError,
             [EtcdError.SnapshotRenameFailed] = ErrorCategory.WriteError,
             [EtcdError.PathNotFileSystem] = ErrorCategory.InvalidData,
+            [EtcdError.BackupOnHost] = ErrorCategory.InvalidArgument,
             [EtcdError.PathNotFound] = ErrorCategory.ObjectNotFound,
             [EtcdError.RetentionPolicyRequired] = ErrorCategory.InvalidArgument,
             [EtcdError.RetentionFolderRequired] = ErrorCategory.InvalidArgument,
