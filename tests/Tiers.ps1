@@ -206,12 +206,13 @@ $tiers.Soak.runbooks.Needs += 'pester'
 $tiers.Soak.profiles.Needs = 'lab', 'real', 'ubuntu'
 $tiers.Soak.slow.Needs = 'lab'
 
-# The rescue test is one method, so each of four jobs runs it with a share of its rows. The first job also runs the other tests.
+# The rescue test is one method, so each of four jobs runs it with a share of its rows.
 $tiers.Soak.rescue.Needs = 'lab'
 $tiers.Soak.rescue.Jobs = {
+    $rows = '*.An_operator_who_arrives*'
+    New-SoakJob rescue -JobCount 2 -Filter '-method-', $rows
     foreach ($share in 1..4) {
-        $job = $share -eq 1 ? (New-SoakJob rescue -JobCount 1) : (New-LabJob rescue '-method', '*.An_operator_who_arrives*')
-        $job.Name = "rescue-$share"
+        $job = New-LabJob "rescue-rows-$share" '-method', $rows
         $job.Command = 'env', "ETCDHA_RESCUE_SHARE=$share/4" + $job.Command
         $job
     }
