@@ -98,8 +98,10 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
                 {
                     string early = $"Stop-EtcdMember $before -Member {Members[1].Name} -HealthTimeout 1 -Confirm:$false";
                     string advice = Succeed($"try {{ {early} }} catch {{ $_.ErrorDetails.RecommendedAction }}").As<string>().Single();
-                    Assert.Contains("Install-EtcdCluster", advice, StringComparison.Ordinal);
-                    Assert.DoesNotContain("Repair-EtcdMember", advice, StringComparison.Ordinal);
+                    TestContext.Current.TestOutputHelper?.WriteLine(advice);
+
+                    // A repair may only follow, for the case that the member does not start.
+                    Assert.Contains("Install-EtcdCluster", advice.Split("Repair-EtcdMember")[0], StringComparison.Ordinal);
                 }
 
                 runbook.RunToEnd();
