@@ -1,4 +1,5 @@
 using System.Collections;
+using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Configuration.Text;
 using EtcdHa.Core.Features.Backup;
@@ -38,6 +39,9 @@ internal sealed class HostBackupDownload(string member, string source) : IDispos
             parameters[name] = restore.MyInvocation.BoundParameters[name];
         }
 
+        string place = isPreview ? "a temporary file, which this preview names and then deletes" : CommandText.BackupFolder;
+        string backup = TerminalText.Line($"{member}:{source}", TerminalText.MaxSentence);
+        restore.Show($"Downloading {backup} to {place}.", restore.MyInvocation.MyCommand.Name);
         try
         {
             return ((EtcdBackup)MadeByAttribute.Create(typeof(CopyEtcdBackupCommand), parameters)).Path;

@@ -63,6 +63,7 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
 
         EtcdScheduledBackup[] listed = [.. Succeed(List).As<EtcdScheduledBackup>()];
         Succeed($"{Rollback} -WhatIf");
+        Assert.Contains(_session.HostLines, line => line.Contains(listed[0].BackupPath, StringComparison.Ordinal));
         Succeed($"{List} | Select-Object -First 1 | New-EtcdDrillCluster -ClusterName infra0,infra1,infra2 -Name drill -WhatIf "
             + $"-Address infra0={LabEnvironment.Hosts(5)[3].Address}");
 
