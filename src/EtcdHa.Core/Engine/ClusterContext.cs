@@ -88,8 +88,9 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
             EtcdQuorumMember? entry = view.Find(member);
             bool isFailing = view.Hosts.GetValueOrDefault(member.Name) is { Stopped: null }
                 && (entry is null || !ClusterView.IsHealthy(entry));
-            string log = isFailing ? await new UnhealthyReasons(Hosts).LogAsync(Topology, member, cancellationToken) : "";
-            return MemberState.Determine(view, member, entry, log) with { StagingPath = StagingPath, HostName = Hosts.NameOf(member) };
+            string? log = isFailing ? await new UnhealthyReasons(Hosts).LogAsync(Topology, member, cancellationToken) : null;
+            EtcdMemberStatus status = MemberState.Determine(view, member, entry, log ?? "");
+            return status with { StagingPath = StagingPath, HostName = Hosts.NameOf(member) };
         }));
 
     /// <summary>For operations that do not need to protect the quorum. Unreachable hosts are skipped.</summary>

@@ -73,8 +73,15 @@ internal partial record HostFacts(
     /// </summary>
     public bool HasLeftControlPlane { get; init; }
 
-    /// <summary>The last error in etcd's log. Read only for an unhealthy member.</summary>
-    public string Log { get; init; } = "";
+    /// <summary>The last errors in etcd's log. Requested for an unhealthy member whose etcd runs, or should run.</summary>
+    public Fact<string> LogErrors { get; init; } = new NotRequested();
+
+    /// <summary>Empty if the log has no error, or was not read. So it can show a fault, but never rule one out.</summary>
+    public string Log => LogErrors switch
+    {
+        string errors => errors,
+        NotRequested or Failed => "",
+    };
 
     /// <summary>Read only if systemd manages the cluster; null if unknown.</summary>
     public EtcdUnit? Unit { get; init; }

@@ -31,10 +31,10 @@ internal sealed class UnhealthyReasons(ClusterHosts hosts)
     public async Task<string?> ExplainAsync(EtcdTopology topology, EtcdMember member, TimeSpan maxAge, CancellationToken cancellationToken)
         => await DescribeAsync(topology, member, await SearchAsync(topology, [member], cancellationToken), maxAge, cancellationToken);
 
-    /// <summary>Returns the last errors in etcd's log; empty if there are none, or if the host does not answer.</summary>
-    public async Task<string> LogAsync(
+    /// <summary>Returns the last errors in etcd's log; empty if there are none, and null if the host does not answer.</summary>
+    public async Task<string?> LogAsync(
         EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken, TimeSpan? maxAge = null)
-        => await hosts.TryQueryAsync(member, EtcdLog.Query(topology, member, maxAge), LogTimeout, cancellationToken) ?? "";
+        => await hosts.TryQueryAsync(member, EtcdLog.Query(topology, member, maxAge), LogTimeout, cancellationToken);
 
     // A failed wait must not be followed by a wait for a dead host.
     private async Task<FoundCauses> SearchAsync(EtcdTopology topology, EtcdMember[] suspects, CancellationToken cancellationToken)
@@ -60,8 +60,8 @@ internal sealed class UnhealthyReasons(ClusterHosts hosts)
 
         // The evidence for an invalid manifest already has the line that matters.
         bool isQuoted = causes.Any(cause => cause.Id == EtcdFindingId.ManifestInvalid);
-        string log = isQuoted ? "" : await LogAsync(topology, member, cancellationToken, maxAge);
-        if (log.Length > 0)
+        string? log = isQuoted ? null : await LogAsync(topology, member, cancellationToken, maxAge);
+        if (log?.Length > 0)
         {
             sentences.Add($"etcd's log: {log}");
         }

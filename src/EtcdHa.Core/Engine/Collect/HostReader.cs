@@ -18,6 +18,8 @@ internal sealed record Inspection(EtcdMember Member, TimeSpan Took, HostFacts? H
 /// <summary>The part of <see cref="FactCollector"/> that reads the hosts.</summary>
 internal sealed class HostReader(EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient etcd, FactLimits limits, TimeProvider clock)
 {
+    private static readonly Failed UnreadLog = new("the host did not send etcd's log in time");
+
     private string DatabasePath => HostDatabase.PathOf(topology);
 
     public async Task<Inspection[]> InspectAsync(
@@ -51,14 +53,13 @@ internal sealed class HostReader(EtcdTopology topology, ClusterHosts hosts, IEtc
             return facts.View.IsCorrupt ? await WithUidKeyAsync(host, cancellationToken) : host;
         }
 
+        if (host.Etcd.MayRun)
+        {
+            host = host with { LogErrors = await FactLimits.OrAsync(ReadLogAsync(host, cancellationToken), _ => UnreadLog) };
+        }
+
         try
         {
-            if (host.Etcd.MayRun)
-            {
-                TimeSpan? maxAge = host.Etcd.HasExited ? null : EtcdLog.Recent;
-                host = host with { Log = await new UnhealthyReasons(hosts).LogAsync(topology, host.Member, cancellationToken, maxAge) };
-            }
-
             if (host.Data.DatabaseSize is not null)
             {
                 host = await WithDatabaseAsync(host, cancellationToken);
@@ -119,6 +120,13 @@ internal sealed class HostReader(EtcdTopology topology, ClusterHosts hosts, IEtc
 
             return new(member, clock.GetElapsedTime(start), Host: null, e);
         }
+    }
+
+    private async Task<Fact<string>> ReadLogAsync(HostFacts host, CancellationToken cancellationToken)
+    {
+        TimeSpan? maxAge = host.Etcd.HasExited ? null : EtcdLog.Recent;
+        string? errors = await new UnhealthyReasons(hosts).LogAsync(topology, host.Member, cancellationToken, maxAge);
+        return errors is null ? UnreadLog : errors;
     }
 
     private async Task<HostFacts> WithUidKeyAsync(HostFacts host, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 
@@ -51,6 +52,12 @@ internal static class MemberStatuses
         if (isDown && host.VerifiedOwn(facts.Topology)?.Damage is { } damage)
         {
             return status with { State = EtcdMemberState.DataLost, Reason = $"the database is damaged: {damage}" };
+        }
+
+        // A member that has lost its data exits like any other. Only its log shows the difference.
+        if (status.State == EtcdMemberState.Down && host is { Etcd.HasExited: true, LogErrors: Failed unread })
+        {
+            return status with { State = EtcdMemberState.Unknown, Reason = $"etcd has exited, and {unread.Reason}" };
         }
 
         if (status.State == EtcdMemberState.Down && facts.Topology.ManagedBy == EtcdManager.Systemd && !host.IsInstalled)

@@ -109,7 +109,7 @@ public sealed partial class SafetyRulesTests
             "expired" => WithCa(host, new(ExpiredCa(), Make.Now)),
             "half-expired" => WithCa(host, new(ExpiredCa() + Ca.Pem, Make.Now)),
             "repairing" => host with { Operations = [new MemberChangeRecord(MemberAction.Repair, host.Member.Name)] },
-            "damaged" => host with { Log = "panic: crc mismatch" },
+            "damaged" => host with { LogErrors = "panic: crc mismatch" },
             "damage-noted" => host with { Restore = Marked(host).Restore! with { WasDamaged = true } },
             "restored" => Edit(host, e => e with { DataIds = new(1, restoredId) }),
             _ => throw new ArgumentOutOfRangeException(nameof(condition), condition, null),

@@ -272,7 +272,7 @@ internal static class Casebook
     };
 
     public static StatusFacts Logging(StatusFacts facts, string error)
-        => WithFirstHost(facts, host => host with { Log = error }) with
+        => WithFirstHost(facts, host => host with { LogErrors = error }) with
         {
             Causes = new([], [new(facts.Topology.Members[0], ["a full disk"], error)]),
         };

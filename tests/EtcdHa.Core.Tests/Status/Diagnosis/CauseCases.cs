@@ -90,7 +90,7 @@ internal static class CauseCases
         {
             HostSymptoms symptoms = answers.ChecksOf(facts.Topology, host.Member, host.Member.Address).Symptoms;
             HostEtcd etcd = host.Etcd with { IsKubeletRunning = symptoms.Etcd.IsKubeletRunning };
-            return host with { Etcd = etcd, Log = symptoms.LastErrors };
+            return host with { Etcd = etcd, LogErrors = symptoms.LastErrors };
         }
     }
 }

@@ -91,7 +91,10 @@ public sealed class DisputedDataTests
         StatusFacts facts = ModelFacts.Of(new([exited, ModelHost.Healthy, ModelHost.Healthy]));
         facts = facts with
         {
-            Hosts = [.. facts.Hosts.Select(host => host with { Records = [], HasUidKey = false, Log = host.Etcd.IsRunning ? "" : Log })],
+            Hosts =
+            [
+                .. facts.Hosts.Select(host => host with { Records = [], HasUidKey = false, LogErrors = host.Etcd.IsRunning ? "" : Log }),
+            ],
             Snapshots = [],
             UidKeys = facts.Data.Keys.ToDictionary(key => key.Key, _ => new UidKey(null, 900)),
         };

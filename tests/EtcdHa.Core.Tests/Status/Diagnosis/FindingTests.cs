@@ -34,6 +34,18 @@ public sealed class FindingTests
         Wording.Approve(status.Notes);
     }
 
+    [Fact]
+    public void A_member_that_has_exited_is_not_judged_without_its_log()
+    {
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Exited }]));
+
+        EtcdClusterStatus status = ClusterStatus.Of(WithLastHost(facts, host => host with { LogErrors = new Failed("it was too slow") }));
+
+        Assert.Contains(ClusterStatus.Of(facts).Findings, finding => finding.Id == MemberDown);
+        Assert.DoesNotContain(status.Findings, finding => finding.Id is MemberDown or MemberDataLost);
+        Assert.Contains("etcd has exited, and it was too slow", $"{status.Findings.Single(finding => finding.Id == MemberUnreachable)}");
+    }
+
     [Theory]
     [InlineData(3, AtRisk)]
     [InlineData(200, Degraded)]
@@ -623,7 +635,7 @@ public sealed class FindingTests
         ModelHost exited = Up with { Pod = Pod.Exited };
         StatusFacts facts = ModelFacts.Of(new([exited, exited, exited]));
 
-        EtcdAction first = ClusterStatus.Of(WithHosts(facts, h => h with { Log = log })).NextSteps[0];
+        EtcdAction first = ClusterStatus.Of(WithHosts(facts, h => h with { LogErrors = log })).NextSteps[0];
 
         Assert.Equal(isDamaged ? "Restore-EtcdCluster" : "Start-EtcdMember", first.Cmdlet);
         Assert.Equal(isDamaged ? facts.Snapshots[0].Content.Path : null, first.Parameters.GetValueOrDefault("BackupPath"));

@@ -49,7 +49,7 @@ public sealed class GuessedMemberListTests
     [Fact]
     public void A_single_member_that_panics_behind_another_leader_is_restored_only_if_it_has_no_other_node()
     {
-        EtcdClusterStatus status = ClusterStatus.Of(Known.WithHosts(host => host with { Log = "tocommit(317) is out of range" }));
+        EtcdClusterStatus status = ClusterStatus.Of(Known.WithHosts(host => host with { LogErrors = "tocommit(317) is out of range" }));
 
         Assert.Equal([OtherMemberExists, NoOtherMemberExists | NoNewerCopyExists], status.NextSteps.Select(step => step.Condition));
     }

@@ -66,7 +66,7 @@ internal static class ModelFacts
         {
             FreeBytes = 10L << 30,
             IsControlPlaneStopped = model.Hosts[i].IsControlPlaneStopped,
-            Log = model.IsRejected(i) ? "the member has been permanently removed from the cluster" : "",
+            LogErrors = model.IsRejected(i) ? "the member has been permanently removed from the cluster" : "",
             Database = DatabaseSummary.Unknown with
             {
                 Position = model.Hosts[i].Data == Data.Empty ? null : new(RevisionOf(model.Hosts[i].Data), 1, 1),

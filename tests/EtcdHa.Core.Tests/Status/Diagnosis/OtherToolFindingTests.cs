@@ -23,7 +23,7 @@ public sealed class OtherToolFindingTests
     {
         const string Panic =
             "failed to recover v3 backend from snapshot: failed to find database snapshot file (snap: snapshot file doesn't exist)";
-        StatusFacts facts = Stacked([Exited], host => host with { Log = Panic });
+        StatusFacts facts = Stacked([Exited], host => host with { LogErrors = Panic });
 
         EtcdAction first = Steps(facts)[0];
 

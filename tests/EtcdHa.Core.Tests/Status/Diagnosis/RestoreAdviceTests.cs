@@ -75,7 +75,7 @@ public sealed class RestoreAdviceTests
     public void A_member_with_a_damaged_log_may_lose_all_data_only_if_its_database_is_unreadable(bool isReadable)
     {
         StatusFacts facts = ModelFacts.Of(
-            new([Exited]), host => host.WithPosition(isReadable ? host.Position : null) with { Log = "panic: crc mismatch" });
+            new([Exited]), host => host.WithPosition(isReadable ? host.Position : null) with { LogErrors = "panic: crc mismatch" });
 
         EtcdAction restore = Assert.Single(Steps(facts), step => step.Parameters.ContainsKey("FromMember"));
 
@@ -174,7 +174,7 @@ public sealed class RestoreAdviceTests
     public void The_database_of_a_member_with_a_damaged_log_comes_before_an_older_snapshot()
     {
         StatusFacts facts = ModelFacts.Of(
-            new([new(Role.Voter, Data.Own, Pod.Exited)]), host => host with { Log = "discovery failed: walpb: crc mismatch" });
+            new([new(Role.Voter, Data.Own, Pod.Exited)]), host => host with { LogErrors = "discovery failed: walpb: crc mismatch" });
 
         Assert.Equal("infra0", Steps(facts)[0].Parameters["FromMember"]);
     }
