@@ -45,7 +45,6 @@ internal static class MemberState
             }
         }
 
-        ulong? highestIndex = view.Quorum.Members.Max(other => other.Health?.RaftIndex);
         return new EtcdMemberStatus
         {
             Topology = topology,
@@ -55,7 +54,7 @@ internal static class MemberState
             PeerUrls = entry?.PeerUrls ?? [],
             State = state,
             Role = view.Quorum.IsMemberListKnown ? RoleOf(entry) : null,
-            Lag = highestIndex - entry?.Health?.RaftIndex,
+            Lag = LagOf(view.Quorum, entry),
             Version = entry?.Health?.Version,
             Alarms = AlarmsOf(view.Quorum, entry),
             Container = ContainerStateOf(host),
@@ -84,6 +83,11 @@ internal static class MemberState
         // A stopped service is assumed to be like the running ones.
         return isService && view.Hosts.Values.Any(RunsOnOtherData);
     }
+
+    // The members answer at different moments, so under load a follower can report a higher index than its leader.
+    private static ulong? LagOf(EtcdQuorum cluster, EtcdQuorumMember? entry) => entry is { IsLeader: true, Health.RaftIndex: not null }
+        ? 0
+        : cluster.Members.Max(other => other.Health?.RaftIndex) - entry?.Health?.RaftIndex;
 
     private static bool RunsOnOtherData(HostEtcd host) => host.Own.Any(process => process.UsesOtherData);
 

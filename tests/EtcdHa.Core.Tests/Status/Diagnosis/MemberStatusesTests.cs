@@ -111,6 +111,17 @@ public sealed class MemberStatusesTests
         Assert.Equal((EtcdMemberRole.Learner, 30ul, EtcdDataOwner.ThisMember), (found.Role, found.Lag, found.Data));
     }
 
+    [Fact]
+    public void The_leader_has_no_lag_although_a_follower_has_answered_later()
+    {
+        EtcdQuorumMember leader = DownEntry with { IsLeader = true, Health = FollowerHealth };
+        EtcdQuorumMember follower = DownEntry with { Name = "infra0", Health = FollowerHealth with { RaftIndex = 120 } };
+        ClusterView view = View(leader, Host(2));
+        view = view with { Quorum = view.Quorum with { Members = [follower, leader] } };
+
+        Assert.Equal(0ul, MemberState.Determine(view, Member, leader, "").Lag);
+    }
+
     // A host with a manifest and no running etcd. dataOf is the member ID in its data; null means no data.
     private static HostEtcd Host(ulong? dataOf)
         => new(
