@@ -38,7 +38,8 @@ public abstract class RestoreCommand : ProcedureCommand
     /// The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names,
     /// separated by commas. For a drill, specify the name of the original cluster.
     /// </summary>
-    [Parameter(Mandatory = true), ValidateNotNullOrEmpty, ArgumentCompleter(typeof(ClusterNameCompleter))]
+    [Parameter(Mandatory = true, HelpMessage = "Type the name of the cluster, and then an empty line.")]
+    [ValidateNotNullOrEmpty, ArgumentCompleter(typeof(ClusterNameCompleter))]
     public string[] ClusterName { get; set; } = [];
 
     /// <summary>
