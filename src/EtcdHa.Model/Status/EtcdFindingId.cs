@@ -225,7 +225,9 @@ public enum EtcdFindingId
     /// <summary>A member's file is missing, unexpected or invalid. Only Get-EtcdCluster -Detailed checks this.</summary>
     FileInvalid,
 
-    /// <summary>Install-EtcdCluster would change the hosts. Only Get-EtcdCluster -Detailed checks this.</summary>
+    /// <summary>
+    /// Install-EtcdCluster would change the hosts. Without -Detailed, Get-EtcdCluster only notes an edit of the topology's etcd settings.
+    /// </summary>
     ChangesPending,
 
     /// <summary>A certificate expires within 30 days.</summary>

@@ -1,7 +1,5 @@
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
-using EtcdHa.Core.Documents.DesiredState;
-using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine.Collect;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Certificates;
@@ -87,14 +85,6 @@ internal sealed class HostExaminer(EtcdTopology topology, StatusOptions options,
         return facts.AreHostsSkipped || facts.RespondingClusterId is not null ? [] : [.. hanging.Except(facts.SlowHosts)];
     }
 
-    private bool HasExitedWithEditedManifest(HostFacts host)
-    {
-        if (!host.Etcd.HasExited || topology.ManagedBy != EtcdManager.EtcdHa)
-        {
-            return false;
-        }
-
-        EtcdPod desired = EtcdPod.Parse(SecretVariables.KeepFrom(EtcdManifest.Write(topology, host.Member), host.Etcd.Manifest))!;
-        return EtcdPod.Parse(host.Etcd.Manifest) is not { } pod || ManifestDrift.Of(pod, desired).Length > 0;
-    }
+    private bool HasExitedWithEditedManifest(ExaminedHost host)
+        => host.Etcd.HasExited && topology.ManagedBy == EtcdManager.EtcdHa && host.HasOtherManifestThan(topology);
 }

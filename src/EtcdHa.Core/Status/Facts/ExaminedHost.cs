@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.History;
+using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.ControlPlane;
@@ -76,6 +77,13 @@ internal sealed record ExaminedHost : HostFacts
 
     /// <inheritdoc cref="HostRuns.HasInstallation"/>
     public bool HasInstallationRun { get; init; }
+
+    /// <summary>Checks whether the manifest is missing or invalid, or has other settings than the topology describes.</summary>
+    public bool HasOtherManifestThan(EtcdTopology topology)
+    {
+        EtcdPod desired = EtcdPod.Parse(SecretVariables.KeepFrom(EtcdManifest.Write(topology, Member), Etcd.Manifest))!;
+        return EtcdPod.Parse(Etcd.Manifest) is not { } pod || ManifestDrift.Of(pod, desired).Length > 0;
+    }
 
     /// <summary>Returns the data directory of the unit's next start if it is not the one in use; otherwise null.</summary>
     public string? OtherDirectoryOfUnit(EtcdTopology topology)

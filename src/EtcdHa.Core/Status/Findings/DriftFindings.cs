@@ -1,9 +1,11 @@
+using EtcdHa.Core.Cluster.Facts;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.Etcd;
 using EtcdHa.Core.Status.Advice;
 using EtcdHa.Core.Status.Facts;
@@ -241,6 +243,23 @@ internal static class DriftFindings
             yield return new Finding(
                 ChangesPending, Warning, null, $"the hosts differ from the topology. {plan.Summary}", RefreshOrApply(facts));
         }
+        else if (facts.Drift is NotRequested && facts.Members.Where(host => LacksEdit(facts, host)).ToArray() is [_, ..] hosts)
+        {
+            string names = Proposals.Names(hosts.Select(host => host.Member));
+            yield return new Finding(
+                ChangesPending, Info, null,
+                $"the topology differs from the settings that were applied to {names}. Get-EtcdCluster -Detailed shows the differences");
+        }
+    }
+
+    // The staging folder has the topology that was last applied. Comparing with it first saves parsing each manifest in every status.
+    private static bool LacksEdit(StatusFacts facts, ExaminedHost host)
+    {
+        EtcdTopology? applied = facts.Staged.Topology;
+        EtcdMember? before = applied?.Members.FirstOrDefault(member => member.Name == host.Member.Name);
+        bool isEdited = before is not null && EtcdManifest.Write(applied!, before) != EtcdManifest.Write(facts.Topology, host.Member);
+        return isEdited && host.Etcd.Manifest is not null && host.HasOtherManifestThan(facts.Topology)
+            && !host.HasOtherManifestThan(applied!);
     }
 
     private static List<Finding> FindDifferingSoftware(StatusFacts facts)

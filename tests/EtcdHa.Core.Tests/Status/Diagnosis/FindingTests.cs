@@ -35,6 +35,18 @@ public sealed class FindingTests
     }
 
     [Fact]
+    public void An_edit_that_is_not_applied_is_a_note_of_the_short_status()
+    {
+        StatusFacts facts = WithHosts(Healthy, h => h with { Etcd = WithManifest(h.Etcd, "state=new", "state=existing") });
+        EtcdTopology edited = facts.Topology with { ExtraArgs = [new("max-snapshots", "7")] };
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts with { Topology = edited });
+
+        Assert.Equal(Ok, status.State);
+        Assert.Contains("applied to infra0, infra1, infra2", $"{status.Findings.Single(finding => finding.Id == ChangesPending)}");
+    }
+
+    [Fact]
     public void A_member_that_has_exited_is_not_judged_without_its_log()
     {
         StatusFacts facts = ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Exited }]));
