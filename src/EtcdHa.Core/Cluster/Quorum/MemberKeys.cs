@@ -11,7 +11,8 @@ namespace EtcdHa.Core.Cluster.Quorum;
 internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology, EtcdMember member)
 {
     // A page must fit in one answer. The key of a Kubernetes object is rarely longer than 200 bytes.
-    private const int PageSize = 2500;
+    private const int MinPageSize = 2500;
+    private const int MaxPageSize = 25_000;
     private const int ValuePageSize = 256;
 
     // Pages share a connection for this time. A new one costs two round trips, and several more until TCP has gained speed.
@@ -62,7 +63,7 @@ internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology,
     public Task ReadAsync(KeyVisitor visit, CancellationToken cancellationToken)
     {
         // A range end of one zero byte means all keys from the first one on.
-        var request = new RangeRequest { Key = Zero, RangeEnd = Zero, Limit = PageSize, KeysOnly = true, Serializable = true };
+        var request = new RangeRequest { Key = Zero, RangeEnd = Zero, Limit = MinPageSize, KeysOnly = true, Serializable = true };
         return ReadPagesAsync(request, entry => visit(entry.Key.Span, entry.ModRevision), cancellationToken);
     }
 
@@ -105,7 +106,9 @@ internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology,
             return true;
         }
 
-        request.Limit = request.KeysOnly ? PageSize : Math.Min(ValuePageSize, 2 * request.Limit);
+        // etcd counts all remaining keys for each page. With a fixed size, its work would grow with the square of their number.
+        long size = request.KeysOnly ? Math.Clamp(page.Count / 10, MinPageSize, MaxPageSize) : ValuePageSize;
+        request.Limit = Math.Min(size, 2 * request.Limit);
         _revision = _revision == 0 ? page.Header.Revision : _revision;
         foreach (Mvccpb.KeyValue entry in page.Kvs)
         {

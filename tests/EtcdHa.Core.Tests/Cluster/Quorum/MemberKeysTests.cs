@@ -52,6 +52,35 @@ public sealed class MemberKeysTests
         }
     }
 
+    // etcd reports the number of all keys in the range, and visits each of them for that (treeIndex.Revisions in mvcc/index.go).
+    [Theory, InlineData(100_000), InlineData(400_000)]
+    public async Task The_keys_that_etcd_must_count_grow_no_faster_than_the_keys_that_it_has(int total)
+    {
+        using TestCa ca = new();
+        using TemporaryFolder folder = new();
+        (long sent, long counted, long received) = (0, 0, 0);
+        await using ScriptedEtcd etcd =
+            await ScriptedEtcd.StartAsync(ca, new Dictionary<string, object> { [ScriptedEtcd.Range] = (Func<byte[], object>)NextPage });
+        EtcdMember member = new("infra0", "127.0.0.1") { ClientPort = etcd.Endpoint.ClientUrl.Port };
+        await using EtcdClusterClient client = ClientOf(ca, new(folder["staging"]), member);
+
+        await new MemberKeys(client, new() { KubernetesVersion = "v1.36.3", Members = [member] }, member)
+            .ReadAsync((_, _) => received++, TestContext.Current.CancellationToken);
+
+        Assert.Equal(total, received);
+        Assert.InRange(counted, total, 16L * total);
+
+        object NextPage(byte[] bytes)
+        {
+            long left = total - sent;
+            int size = (int)Math.Min(left, RangeRequest.Parser.ParseFrom(bytes).Limit);
+            counted += left;
+            sent += size;
+            IEnumerable<Mvccpb.KeyValue> keys = Enumerable.Repeat(new Mvccpb.KeyValue { Key = ByteString.CopyFrom(1) }, size);
+            return new RangeResponse { Header = new() { Revision = 7 }, Kvs = { keys }, Count = left, More = size < left };
+        }
+    }
+
     private static EtcdClusterClient ClientOf(TestCa ca, StagingFolder staging, EtcdMember member)
     {
         (string certificate, string key) = ca.Issue("kube-etcd-healthcheck-client");
