@@ -28,9 +28,9 @@ public sealed class StoredKeyTests
 
     private static byte[] ValueOf(byte[] key)
     {
-        EtcdSnapshot snapshot = SnapshotVerifier.Read(Snapshot, CancellationToken.None);
-        using FileStream file = File.OpenRead(Snapshot);
-        byte[]? value = KeyHistory.Of(file, snapshot, CancellationToken.None).ValueOf(key);
+        using var file = OpenSnapshot.Of(Snapshot, CancellationToken.None);
+        file.Read(CancellationToken.None);
+        byte[]? value = file.Keys.ValueOf(key);
         Assert.NotNull(value);
         return value;
     }

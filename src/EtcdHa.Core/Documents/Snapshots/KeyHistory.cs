@@ -15,10 +15,11 @@ internal sealed class KeyHistory
 
     private readonly Stream _snapshot;
     private readonly long _revision;
-    private readonly CancellationToken _cancellationToken;
 
     // One bit per stored version, set if the key was later deleted or overwritten.
     private readonly BitArray _outdated;
+
+    private CancellationToken _cancellationToken;
 
     // A restore with --bump-revision writes a key with an empty name. etcd indexes and compacts that key, but hides it from clients.
     private bool _hasEmptyKey;
@@ -53,11 +54,13 @@ internal sealed class KeyHistory
     /// <summary>The value of <see cref="ClusterUid.Key"/>; null if that key is missing or invalid.</summary>
     public string? Uid { get; private set; }
 
-    /// <summary>Returns the keys at the snapshot's own revision.</summary>
-    /// <param name="content">The result of <see cref="SnapshotReader.Read"/> for the file.</param>
-    /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
-    public static KeyHistory Of(Stream file, EtcdSnapshot content, CancellationToken cancellationToken)
-        => new(file, DataPosition.Of(content).Revision, content.Entries ?? 0, cancellationToken);
+    /// <summary>Returns the same keys, for reads that another token ends. The snapshot is not read again.</summary>
+    public KeyHistory Until(CancellationToken cancellationToken)
+    {
+        var copy = (KeyHistory)MemberwiseClone();
+        copy._cancellationToken = cancellationToken;
+        return copy;
+    }
 
     /// <summary>Hashes the keys and values up to the revision, as etcd's HashKV does (mvcc/hash.go).</summary>
     /// <param name="compactRevision">The compact revision of the member to compare with, which may have compacted since the snapshot was

@@ -9,6 +9,7 @@ internal sealed class OpenSnapshot : IDisposable
     private readonly string _path;
     private readonly EtcdCompression _compression;
     private EtcdSnapshotFinding? _damage;
+    private KeyHistory? _keys;
 
     private OpenSnapshot(string path, FileStream content, EtcdCompression compression)
     {
@@ -19,6 +20,9 @@ internal sealed class OpenSnapshot : IDisposable
 
     /// <summary>The uncompressed snapshot.</summary>
     public FileStream Content { get; }
+
+    /// <summary>The keys that <see cref="Read"/> has found in an undamaged snapshot.</summary>
+    public KeyHistory Keys => _keys ?? throw new InvalidOperationException("The snapshot is damaged, or was not read.");
 
     /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>; <c>SnapshotFormatUnsupported</c>: the file is encrypted, has
     /// another compression, or contains several snapshots; <c>SnapshotUnpackFailed</c>.</exception>
@@ -103,10 +107,10 @@ internal sealed class OpenSnapshot : IDisposable
         }
     }
 
-    /// <inheritdoc cref="SnapshotReader.Read" path="/summary"/>
+    /// <inheritdoc cref="SnapshotReader.Read(Stream, string, CancellationToken)" path="/summary"/>
     public EtcdSnapshot Read(CancellationToken cancellationToken)
     {
-        EtcdSnapshot read = SnapshotReader.Read(Content, _path, cancellationToken) with { Compression = _compression };
+        EtcdSnapshot read = SnapshotReader.Read(Content, _path, out _keys, cancellationToken) with { Compression = _compression };
         return _damage is null ? read : read with { Findings = [_damage] };
     }
 

@@ -28,8 +28,7 @@ internal static class SnapshotDownload
             {
                 // Read the file back, so that the checksum is verified against the bytes on disk.
                 using FileStream file = File.OpenRead(part);
-                using FileStream second = File.OpenRead(part);
-                saved = SnapshotReader.Read(file, path, cancellationToken, second);
+                saved = SnapshotReader.Read(file, path, cancellationToken);
                 if (saved.Findings.Any(f => f.Fault <= EtcdSnapshotFault.ChecksumMismatch))
                 {
                     throw new EtcdClusterException(

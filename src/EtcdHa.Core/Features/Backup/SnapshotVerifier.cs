@@ -36,11 +36,11 @@ internal static class SnapshotVerifier
     public static IReadOnlyList<EtcdSnapshotUsage> ReadUsage(string path, CancellationToken cancellationToken)
     {
         using var file = OpenSnapshot.Of(path, cancellationToken);
-        EtcdSnapshot snapshot = ReadValid(file, cancellationToken);
+        ReadValid(file, cancellationToken);
 
         try
         {
-            return new KeyHistory(file.Content, RevisionOf(snapshot), snapshot.Entries ?? 0, cancellationToken).Usage().Rows(path);
+            return file.Keys.Usage().Rows(path);
         }
         catch (SnapshotDamageException e)
         {

@@ -190,10 +190,9 @@ internal sealed class RestoreObjectsProcedure(
 
         try
         {
-            var history = KeyHistory.Of(file.Content, snapshot.Content!, cancellationToken);
-            var saved = SavedObjects.Read(history, source.SnapshotPath!, selection);
+            var saved = SavedObjects.Read(file.Keys, source.SnapshotPath!, selection);
             var unselected = new UnselectedObjects(saved, existing);
-            history.ReadObjects(unselected.MayNeed, unselected.Add);
+            file.Keys.ReadObjects(unselected.MayNeed, unselected.Add);
             return (saved, unselected);
         }
         catch (SnapshotDamageException e)

@@ -35,13 +35,13 @@ internal sealed class SnapshotComparison(ClusterContext context, ObjectFilter fi
         var cluster = new ClusterObjects(context, await EndpointAsync(cancellationToken));
         Dictionary<ObjectKey, EtcdObjectDifference> rows = [];
         Dictionary<ObjectKey, (ObjectIdentity Identity, bool IsLasting)> saved = [];
+        int patterns = filter.Patterns.Distinct().Count();
         try
         {
-            KeyHistory history = KeyHistory.Of(file.Content, snapshot, cancellationToken);
             await KeyComparison.CompareAsync(ReadSavedAsync, cluster.ReadKeysAsync, AddKey, cancellationToken);
-            history.ReadObjects(filter.Matches, AddSaved);
+            file.Keys.ReadObjects(IsNeeded, AddSaved);
 
-            Task ReadSavedAsync(KeyVisitor visit, CancellationToken token) => Task.Run(() => history.ReadCurrent(visit), token);
+            Task ReadSavedAsync(KeyVisitor visit, CancellationToken token) => Task.Run(() => file.Keys.ReadCurrent(visit), token);
         }
         catch (SnapshotDamageException e)
         {
@@ -70,6 +70,9 @@ internal sealed class SnapshotComparison(ClusterContext context, ObjectFilter fi
                 rows[parsed] = Describe(parsed, before, after, path);
             }
         }
+
+        // An object without a difference can only show that a pattern is spelled correctly.
+        bool IsNeeded(ObjectKey key) => rows.ContainsKey(key) || (_matched.Count < patterns && filter.Matches(key));
 
         void AddSaved(StoredObject item)
         {

@@ -46,7 +46,7 @@ internal sealed class RestoreKeyCounts
         {
             KeyReader restored = source.Survivor is { } survivor
                 ? new MemberKeys(context.Etcd, context.Topology, survivor).ReadAsync
-                : await Task.Run(() => source.Keys(limit.Token), limit.Token);
+                : source.Keys(limit.Token);
             var counts = new RestoreKeyCounts();
             await KeyComparison.CompareAsync(
                 restored, new MemberKeys(context.Etcd, context.Topology, serving).ReadAsync, counts.Add, limit.Token);

@@ -26,6 +26,8 @@ internal sealed record RestoreSource(string Id)
 
     public bool IsSalvaged => Content is { IsSalvaged: true };
 
+    private KeyHistory? SavedKeys { get; init; }
+
     /// <summary>Checks a snapshot file, and returns it as the source for a restore.</summary>
     /// <param name="file">The snapshot file. It is left open.</param>
     /// <exception cref="EtcdClusterException"><c>SnapshotRejected</c>, <c>RestoreSourceSalvaged</c>.</exception>
@@ -44,7 +46,7 @@ internal sealed record RestoreSource(string Id)
             throw new EtcdClusterException(EtcdError.RestoreSourceSalvaged, found.Path) { Subject = found };
         }
 
-        return new(found.Sha256) { File = file.Content, Content = found, Backup = BackupFiles.Of(found) };
+        return new(found.Sha256) { File = file.Content, Content = found, SavedKeys = file.Keys, Backup = BackupFiles.Of(found) };
     }
 
     /// <summary>Downloads the surviving member's database, and verifies it like a snapshot.</summary>
@@ -97,5 +99,6 @@ internal sealed record RestoreSource(string Id)
 
     public override string ToString() => Survivor is null ? Content!.Path : $"the data of {Survivor}";
 
-    public KeyHistory History(CancellationToken cancellationToken) => KeyHistory.Of(File!, Content!, cancellationToken);
+    /// <summary>Only for a snapshot.</summary>
+    public KeyHistory History(CancellationToken cancellationToken) => SavedKeys!.Until(cancellationToken);
 }

@@ -107,9 +107,8 @@ internal sealed class DatabaseRepair(string path, Action<string> progress, TimeP
             await SnapshotFile.WriteAsync(file, to => Task.Run(() => salvage.Write(to, cancellationToken)), _ => Task.CompletedTask);
 
             progress("Checking the salvaged backup");
-            await using FileStream first = File.OpenRead(file);
-            await using FileStream second = File.OpenRead(file);
-            EtcdSnapshot written = SnapshotReader.Read(first, BackupWriter.SnapshotName, cancellationToken, second);
+            await using FileStream saved = File.OpenRead(file);
+            EtcdSnapshot written = SnapshotReader.Read(saved, BackupWriter.SnapshotName, cancellationToken);
             if (written.Integrity != EtcdSnapshotIntegrity.Salvaged || written.Keys != salvage.Keys)
             {
                 throw new IOException("the new file fails its verification, so the source may have changed while it was read");
