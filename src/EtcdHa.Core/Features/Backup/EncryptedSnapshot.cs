@@ -31,21 +31,15 @@ internal static class EncryptedSnapshot
     public static async Task EncryptAsync(
         string path, string target, IEnumerable<string> certificatePaths, Action<long> progress, CancellationToken cancellationToken)
     {
-        var generator = new CmsEnvelopedDataStreamGenerator();
-        generator.SetBufferSize(BufferBytes);
-        foreach (X509Certificate recipient in certificatePaths.Select(ReadRecipient))
-        {
-            generator.AddKeyTransRecipient("RSA/NONE/OAEPWithSHA256AndMGF1Padding", recipient);
-        }
-
+        X509Certificate[] recipients = [.. certificatePaths.Select(ReadRecipient)];
         RequireComplete(path, path, cancellationToken);
         await SnapshotFile.WriteAsync(
             target,
             async file =>
             {
                 await using FileStream plain = File.OpenRead(path);
-                await using Stream encrypted = generator.Open(file, CmsEnvelopedGenerator.Aes256Cbc);
-                await CopyAsync(plain, encrypted, progress, cancellationToken);
+                await CmsEnvelope.WriteAsync(
+                    file, recipients, content => CopyAsync(buffer => plain.Read(buffer), content, progress, cancellationToken));
             },
             _ => Task.CompletedTask);
         new BackupFiles(path).RecordEncrypted(target);
@@ -69,17 +63,7 @@ internal static class EncryptedSnapshot
             {
                 await using FileStream encrypted = SnapshotFile.OpenRead(path);
                 Stream plain = Open(encrypted, path, key);
-                try
-                {
-                    await CopyAsync(plain, file, progress, cancellationToken);
-                }
-                catch (Exception e) when (e is EndOfStreamException or CryptoException)
-                {
-                    throw new EtcdStagingException(e, EtcdError.SnapshotDecryptionFailed, path, "the file is truncated or damaged")
-                    {
-                        Subject = path,
-                    };
-                }
+                await CopyAsync(buffer => ReadDecrypted(plain, buffer, path), file, progress, cancellationToken);
             },
             part =>
             {
@@ -136,25 +120,28 @@ internal static class EncryptedSnapshot
     {
         try
         {
-            return new CmsEnvelopedDataParser(encrypted).GetRecipientInfos().GetRecipients().Select(r => Open(r, key))
-                .FirstOrDefault(c => c is not null)?.ContentStream ?? throw new CmsException("the file was encrypted for a different key");
+            return CmsEnvelope.Open(encrypted, key);
         }
-        catch (Exception e) when (e is CmsException or IOException or ArgumentException or InvalidCastException)
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
+            // BouncyCastle has no exception of its own for a malformed structure.
             string why = e is CmsException ? e.Message : "the file was not encrypted by Protect-EtcdSnapshot or openssl cms";
             throw new EtcdStagingException(e, EtcdError.SnapshotDecryptionFailed, path, why) { Subject = path };
         }
     }
 
-    private static CmsTypedStream? Open(RecipientInformation recipient, AsymmetricKeyParameter key)
+    private static int ReadDecrypted(Stream plain, byte[] buffer, string path)
     {
         try
         {
-            return recipient is KeyTransRecipientInformation ? recipient.GetContentStream(key) : null;
+            return plain.Read(buffer);
         }
-        catch (CmsException)
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return null;
+            throw new EtcdStagingException(e, EtcdError.SnapshotDecryptionFailed, path, "the file is truncated or damaged")
+            {
+                Subject = path,
+            };
         }
     }
 
@@ -166,14 +153,14 @@ internal static class EncryptedSnapshot
         }
     }
 
-    private static async Task CopyAsync(Stream from, Stream to, Action<long> progress, CancellationToken cancellationToken)
+    private static async Task CopyAsync(Func<byte[], int> read, Stream to, Action<long> progress, CancellationToken cancellationToken)
     {
         byte[] buffer = new byte[BufferBytes];
         long done = 0;
-        while (await from.ReadAsync(buffer, cancellationToken) is > 0 and int read)
+        while (read(buffer) is > 0 and int count)
         {
-            await to.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
-            done += read;
+            await to.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
+            done += count;
             progress(done);
         }
     }

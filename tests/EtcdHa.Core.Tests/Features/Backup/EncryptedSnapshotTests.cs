@@ -75,6 +75,34 @@ public sealed class EncryptedSnapshotTests : IDisposable
             Directory.GetFiles(_files.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
+    [Fact, Soak]
+    public async Task A_change_or_a_cut_anywhere_in_the_envelope_gives_the_snapshot_or_a_typed_error()
+    {
+        MakeRecipient("ops");
+        await EncryptAsync("file.cms", "ops");
+        byte[] bytes = File.ReadAllBytes(_files["file.cms"]);
+
+        // The wrapped key takes up most of the envelope's 450 bytes, and any change to it has the same effect.
+        foreach (int at in Enumerable.Range(0, 480).Where(at => at is < 150 or > 370))
+        {
+            await RequireSnapshotOrErrorAsync(bytes[..at]);
+            await RequireSnapshotOrErrorAsync([.. bytes[..at], (byte)(bytes[at] ^ 0x21), .. bytes[(at + 1)..]]);
+        }
+
+        async Task RequireSnapshotOrErrorAsync(byte[] file)
+        {
+            File.WriteAllBytes(_files["bad.cms"], file);
+            if (await Record.ExceptionAsync(() => DecryptAsync("bad.cms", "out.db", "ops")) is { } error)
+            {
+                Assert.True(error is EtcdStagingException { ErrorId: "SnapshotDecryptionFailed" or "SnapshotInvalid" }, $"{error}");
+                return;
+            }
+
+            Assert.Equal(File.ReadAllBytes(Snapshot), File.ReadAllBytes(_files["out.db"]));
+            File.Delete(_files["out.db"]);
+        }
+    }
+
     [Fact]
     public async Task An_encrypted_private_key_decrypts_a_snapshot_only_with_its_passphrase()
     {
