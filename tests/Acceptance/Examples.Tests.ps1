@@ -92,8 +92,9 @@ Describe 'Examples' -Tag Examples {
                     $ConfirmPreference = 'None'
                     $WarningPreference = 'SilentlyContinue'
 
-                    # An example that creates a file expects that the file does not exist yet.
-                    if ($code -match '(Export-Etcd\w+|New-EtcdExternalConfig \S+) (?<file>\./[^\s;]+)') { Remove-Item $Matches.file -ErrorAction Ignore }
+                    # An example that creates a file expects that the file does not exist yet. One that edits a topology reads it first.
+                    $createsFile = $code -match '(Export-Etcd\w+|New-EtcdExternalConfig \S+) (?<file>\./[^\s;]+)'
+                    if ($createsFile -and -not $code.Contains("Import-EtcdTopology $($Matches.file);")) { Remove-Item $Matches.file -ErrorAction Ignore }
                     & ([scriptblock]::Create($code))
                 }).AddArgument("$PWD").AddArgument($Code).Invoke()
                 $shell.Streams.Error | ForEach-Object { "$_" } | Should -BeNullOrEmpty
