@@ -17,6 +17,9 @@ internal sealed partial class EtcdConnection : IDisposable
     // An answer must hold one value, and etcd advises against requests of more than 10 MiB.
     private const int MaxMessageBytes = 11 * 1024 * 1024;
 
+    // With the default of 64 KiB, etcd waits for an acknowledgment after every few records of a snapshot.
+    private const int WindowBytes = 4 * 1024 * 1024;
+
     private readonly TlsStream _stream;
     private readonly GrpcChannel _channel;
     private int _handedOut;
@@ -30,6 +33,7 @@ internal sealed partial class EtcdConnection : IDisposable
             UseCookies = false,
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
+            InitialHttp2StreamWindowSize = WindowBytes,
             ConnectCallback = (_, _) => TakeStream(),
         };
 

@@ -166,7 +166,9 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                 {
                     silence.CancelAfter(SnapshotIdleTimeout);
                     SnapshotResponse part = snapshot.ResponseStream.Current;
-                    await destination.WriteAsync(part.Blob.Memory, limit);
+
+                    // An asynchronous write would move each of etcd's 32 KiB messages to another thread.
+                    part.Blob.WriteTo(destination);
                     received += part.Blob.Length;
                     progress?.Invoke(received, received + (long)part.RemainingBytes);
                 }
