@@ -14,6 +14,7 @@ internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology,
     private const int MinPageSize = 2500;
     private const int MaxPageSize = 25_000;
     private const int ValuePageSize = 256;
+    private const int ValueRangeSize = 10_000;
 
     // Pages share a connection for this time. A new one costs two round trips, and several more until TCP has gained speed.
     private static readonly TimeSpan SharingTime = TimeSpan.FromSeconds(5);
@@ -38,15 +39,16 @@ internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology,
     /// <exception cref="EtcdClusterException"><c>KeyListFailed</c>.</exception>
     public async Task<IReadOnlySet<EncryptionKey>> EncryptionKeysAsync(string prefix, CancellationToken cancellationToken)
     {
+        ByteString first = prefix.Length == 0 ? Zero : ByteString.CopyFromUtf8(prefix);
+        ByteString end = prefix.Length == 0 ? Zero : ByteString.CopyFrom([.. first.Span, byte.MaxValue]);
+        List<ByteString> bounds = await BoundsAsync(first, end, cancellationToken);
         HashSet<EncryptionKey> found = [];
-        var request = new RangeRequest { Key = Zero, RangeEnd = Zero, Limit = ValuePageSize, Serializable = true };
-        if (prefix.Length > 0)
+        foreach ((ByteString from, ByteString to) in bounds.Zip(bounds.Skip(1)))
         {
-            request.Key = ByteString.CopyFromUtf8(prefix);
-            request.RangeEnd = ByteString.CopyFrom([.. request.Key.Span, byte.MaxValue]);
+            var request = new RangeRequest { Key = from, RangeEnd = to, Limit = ValuePageSize, Serializable = true };
+            await ReadPagesAsync(request, Add, cancellationToken);
         }
 
-        await ReadPagesAsync(request, Add, cancellationToken);
         return found;
 
         void Add(Mvccpb.KeyValue entry)
@@ -61,11 +63,29 @@ internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology,
     /// <summary>A <see cref="KeyReader"/>.</summary>
     /// <exception cref="EtcdClusterException"><c>KeyListFailed</c>.</exception>
     public Task ReadAsync(KeyVisitor visit, CancellationToken cancellationToken)
+        => ListAsync(Zero, Zero, entry => visit(entry.Key.Span, entry.ModRevision), cancellationToken);
+
+    // Pages of values are small, and etcd counts the rest of the range for each. So they are read in ranges of a fixed number of keys.
+    private async Task<List<ByteString>> BoundsAsync(ByteString first, ByteString end, CancellationToken cancellationToken)
     {
-        // A range end of one zero byte means all keys from the first one on.
-        var request = new RangeRequest { Key = Zero, RangeEnd = Zero, Limit = MinPageSize, KeysOnly = true, Serializable = true };
-        return ReadPagesAsync(request, entry => visit(entry.Key.Span, entry.ModRevision), cancellationToken);
+        List<ByteString> bounds = [first];
+        long count = 0;
+        await ListAsync(first, end, Count, cancellationToken);
+        return [.. bounds, end];
+
+        void Count(Mvccpb.KeyValue entry)
+        {
+            if (++count % ValueRangeSize == 0)
+            {
+                bounds.Add(entry.Key);
+            }
+        }
     }
+
+    // A range end of one zero byte means all keys from the first one on.
+    private Task ListAsync(ByteString first, ByteString end, Action<Mvccpb.KeyValue> visit, CancellationToken cancellationToken)
+        => ReadPagesAsync(
+            new() { Key = first, RangeEnd = end, Limit = MinPageSize, KeysOnly = true, Serializable = true }, visit, cancellationToken);
 
     private async Task ReadPagesAsync(RangeRequest request, Action<Mvccpb.KeyValue> visit, CancellationToken cancellationToken)
     {

@@ -81,6 +81,47 @@ public sealed class MemberKeysTests
         }
     }
 
+    [Theory, InlineData(30_000), InlineData(120_000)]
+    public async Task The_search_for_encryption_keys_reads_each_value_once_and_counts_each_key_a_limited_number_of_times(int total)
+    {
+        using TestCa ca = new();
+        using TemporaryFolder folder = new();
+        List<string> keys = [.. Enumerable.Range(0, total).Select(i => $"/registry/secrets/{i:D6}")];
+        (long counted, long values) = (0, 0);
+        await using ScriptedEtcd etcd =
+            await ScriptedEtcd.StartAsync(ca, new Dictionary<string, object> { [ScriptedEtcd.Range] = (Func<byte[], object>)Page });
+        EtcdMember member = new("infra0", "127.0.0.1") { ClientPort = etcd.Endpoint.ClientUrl.Port };
+        await using EtcdClusterClient client = ClientOf(ca, new(folder["staging"]), member);
+
+        var found = await new MemberKeys(client, new() { KubernetesVersion = "v1.36.3", Members = [member] }, member)
+            .EncryptionKeysAsync("", TestContext.Current.CancellationToken);
+
+        Assert.Equal((2, total), (found.Count, values));
+        Assert.InRange(counted, total, 40L * total);
+
+        object Page(byte[] bytes)
+        {
+            RangeRequest request = RangeRequest.Parser.ParseFrom(bytes);
+            int first = IndexOf(request.Key);
+            int left = (request.RangeEnd.Span is [0] ? total : IndexOf(request.RangeEnd)) - first;
+            int size = (int)Math.Min(left, request.Limit);
+            counted += left;
+            values += request.KeysOnly ? 0 : size;
+            IEnumerable<Mvccpb.KeyValue> entries = Enumerable.Range(first, size).Select(i => new Mvccpb.KeyValue
+            {
+                Key = ByteString.CopyFromUtf8(keys[i]),
+                Value = ByteString.CopyFromUtf8(request.KeysOnly ? "" : $"k8s:enc:aescbc:v1:{(i == total - 1 ? "old" : "new")}:data"),
+            });
+            return new RangeResponse { Header = new() { Revision = 7 }, Kvs = { entries }, Count = left, More = size < left };
+        }
+
+        int IndexOf(ByteString key)
+        {
+            int index = keys.BinarySearch(key.ToStringUtf8(), StringComparer.Ordinal);
+            return index < 0 ? ~index : index;
+        }
+    }
+
     private static EtcdClusterClient ClientOf(TestCa ca, StagingFolder staging, EtcdMember member)
     {
         (string certificate, string key) = ca.Issue("kube-etcd-healthcheck-client");
