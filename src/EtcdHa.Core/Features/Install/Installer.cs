@@ -286,11 +286,12 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
     // The kubelet would stop etcd first, and only then find that it cannot get the image.
     private async Task PullImageAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
     {
-        if (ImagePuller.ToolOf(await session.QueryAsync(KubeletFacts.Query, cancellationToken)) is not null)
+        KubeletFacts kubelet = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
+        if (ImagePuller.ToolOf(kubelet) is not null)
         {
             MemberTarget target = _planned!.FactsOf(member).Target;
             context.Events.Progress(member, $"Pulling {target.Image}");
-            await ImagePuller.PullAsync(session, target, TimeSpan.FromMinutes(10), context.Log, cancellationToken);
+            await ImagePuller.PullAsync(session, target, TimeSpan.FromMinutes(10), context.Log, cancellationToken, kubelet);
         }
     }
 

@@ -51,8 +51,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         await ForEachAsync(state, state.Pending, async (session, target, _, token) =>
         {
-            await ImagePuller.PullAsync(session, target, TimeSpan.FromMinutes(10), context.Log, token);
-            EtcdTools tool = await EtcdTools.FindAsync(session, target.Member, target.Image, "snapshot restore", token);
+            KubeletFacts? known = state.Hosts[target.Member.Name].Kubelet;
+            await ImagePuller.PullAsync(session, target, TimeSpan.FromMinutes(10), context.Log, token, known);
+            EtcdTools tool = await EtcdTools.FindAsync(session, target.Member, target.Image, "snapshot restore", token, known);
             if (!tool.CanBumpRevision && !request.MayKeepRevision)
             {
                 throw new EtcdHostException(EtcdError.RevisionBumpUnsupported, target.HostName, tool.Program) { Subject = target.Member };
@@ -111,12 +112,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     public async Task StopClusterAsync(RestoreState state, CancellationToken cancellationToken)
     {
         ClusterView view = await quorumGuard.RequireStoppableForRestoreAsync(state.ToStop, cancellationToken);
-
-        // The leader stops last. Otherwise, it waits for up to 7 seconds for a follower that is also stopping to take over.
-        foreach (IGrouping<bool, EtcdMember> group in state.ToStop.GroupBy(m => view.Find(m)?.IsLeader == true).OrderBy(g => g.Key))
-        {
-            await StopAsync(state, group, view, cancellationToken);
-        }
+        await new ClusterShutdown(context, view).RunAsync(
+            state.ToStop, members => StopAsync(state, members, view, cancellationToken), cancellationToken);
     }
 
     /// <param name="view">The cluster as the check before this stop has seen it; null if there was none.</param>

@@ -78,10 +78,10 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     token => Task.Run(() => Restore.Checks.RequireRestorable(state), token),
                     token => ApiServers.RequireOriginalGoneAsync(token),
                     async token => await ApiServers.RequireEncryptionKeysAsync(
-                        await stacked.ApiServersAsync(token), state.Source, request.MayLackEncryptionKeys, token),
+                        await stacked.PlannedApiServersAsync(token), state.Source, request.MayLackEncryptionKeys, token),
                     async token => await ApiServers.RequireKeysOfSurvivorAsync(
-                        await stacked.ApiServersAsync(token), state.Source, request.MayLackEncryptionKeys, token),
-                    async token => await ApiServers.WarnAboutOtherCaAsync(await stacked.ApiServersAsync(token), state.Source, token),
+                        await stacked.PlannedApiServersAsync(token), state.Source, request.MayLackEncryptionKeys, token),
+                    async token => await ApiServers.WarnAboutOtherCaAsync(await stacked.PlannedApiServersAsync(token), state.Source, token),
                 ],
                 Pending = Change.On(pending, "pull the etcd image if it is missing"),
                 Apply = token => Restore.FindToolsAsync(state, token),

@@ -18,6 +18,7 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
     private static readonly StoppedControlPlane Pods = StoppedControlPlane.ForStackedRestore;
 
     private readonly List<(string Host, EtcdHaException Error)> _failures = [];
+    private ControlPlaneHost[]? _planned;
 
     public Phase Stop => new Phase("stop-control-plane", $"Stop {Components} on each node")
     {
@@ -55,8 +56,11 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
     /// <summary>For a phase after <see cref="Stop"/> that leaves etcd running, so that the cluster can serve after its failure.</summary>
     public Phase StartingAgainOnFailure(Phase phase) => state.IsStacked ? phase with { OnFailure = StartAgainAsync } : phase;
 
-    /// <summary>Returns the API servers on the members' nodes, inspected.</summary>
-    public Task<ControlPlaneHost[]> ApiServersAsync(CancellationToken cancellationToken)
+    /// <summary>Returns the API servers on the members' nodes. All checks of one plan share one inspection.</summary>
+    public async Task<ControlPlaneHost[]> PlannedApiServersAsync(CancellationToken cancellationToken)
+        => _planned ??= await ApiServersAsync(cancellationToken);
+
+    private Task<ControlPlaneHost[]> ApiServersAsync(CancellationToken cancellationToken)
         => hosts.InspectNodesAsync(state.IsStacked ? state.Members : [], [], cancellationToken);
 
     // The restore issues no certificate and does not configure the kubelet, so etcd must be able to start with what the node has.

@@ -44,9 +44,11 @@ internal sealed record EtcdTools(string Image, string Command)
     /// <param name="command">Such as <c>snapshot restore</c>.</param>
     /// <exception cref="EtcdHostException"><c>EtcdToolUnavailable</c>, with the output of each attempt.</exception>
     public static async Task<EtcdTools> FindAsync(
-        HostSession session, EtcdMember member, string image, string command, CancellationToken cancellationToken)
+        HostSession session, EtcdMember member, string image, string command, CancellationToken cancellationToken,
+        KubeletFacts? known = null)
     {
-        EtcdTools tools = Require(await session.QueryAsync(KubeletFacts.Query, cancellationToken), image, session.HostName, member);
+        KubeletFacts facts = known ?? await session.QueryAsync(KubeletFacts.Query, cancellationToken);
+        EtcdTools tools = Require(facts, image, session.HostName, member);
         try
         {
             return await tools.FindProgramAsync(session, member, command, cancellationToken);

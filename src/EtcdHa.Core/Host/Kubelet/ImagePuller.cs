@@ -46,11 +46,12 @@ internal static class ImagePuller
     /// <see cref="Choose"/>.</exception>
     /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
     public static async Task<EtcdHostImage> PullAsync(
-        HostSession session, MemberTarget target, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
+        HostSession session, MemberTarget target, TimeSpan wait, OperationLog log, CancellationToken cancellationToken,
+        KubeletFacts? known = null)
     {
         string image = target.Image;
         var warnings = new List<string>();
-        KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
+        KubeletFacts facts = known ?? await session.QueryAsync(KubeletFacts.Query, cancellationToken);
         (ImageTool tool, ObservedRuntime? runtime) = Choose(target, facts, warnings);
         foreach (string warning in warnings)
         {
