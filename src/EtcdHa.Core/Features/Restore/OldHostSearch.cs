@@ -39,6 +39,10 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
 
     private ClusterIdentity Cluster => field ??= WithSavedCa(context.Guard?.Facts.Identity ?? ClusterIdentity.Of(Original));
 
+    private string StopCommand => Original.ManagedBy == EtcdManager.Systemd
+        ? new SystemdInstructions(state.Facts).Systemctl("disable --now", state.Members[0])
+        : $"mv {MemberItems.ManifestPath} {MemberItems.StoppedManifestPath}";
+
     public async Task<OldHosts> FindAsync(CancellationToken cancellationToken)
     {
         if (request.IsCopy)
@@ -60,10 +64,34 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         PeerProbe probe = await ProbeAsync(cancellationToken);
         return new(await Task.WhenAll(peers.Concat(lost).Select(peer => InspectAsync(peer, probe, cancellationToken))))
         {
-            StopCommand = Original.ManagedBy == EtcdManager.Systemd
-                ? new SystemdInstructions(facts).Systemctl("disable --now", state.Members[0])
-                : $"mv {MemberItems.ManifestPath} {MemberItems.StoppedManifestPath}",
+            StopCommand = StopCommand,
         };
+    }
+
+    /// <summary>
+    /// Finds the lost hosts on which the old cluster has a quorum again. Nothing less stops a restore that has replaced all data.
+    /// </summary>
+    public async Task<OldHosts> FindReturnedAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<LostHost>?[] recorded = await Task.WhenAll(
+            state.Members.Select(member => context.Hosts.QueryIfReachableAsync(member, LostHost.Query, cancellationToken)));
+        LostHost[] lost = [.. recorded.SelectMany(hosts => hosts ?? []).Where(host => host.ClusterId != state.Desired.ClusterId).Distinct()];
+        if (lost.Length == 0)
+        {
+            return OldHosts.None;
+        }
+
+        PeerProbe probe = await ProbeAsync(cancellationToken);
+        OldHost?[] found = await Task.WhenAll(lost.Select(AskAsync));
+        return new([.. found.OfType<OldHost>()]) { StopCommand = StopCommand };
+
+        async Task<OldHost?> AskAsync(LostHost host)
+        {
+            PeerAnswer? answer = await probe.AskAsync(host.Address, host.ClientPort, cancellationToken);
+            return answer is { HasQuorum: true } && answer.Health.ClusterId == host.ClusterId
+                ? new(new(host.Address, Url: null, "the record of the lost hosts"), OldHostState.Running) { Quorum = answer.Members }
+                : null;
+        }
     }
 
     /// <summary>

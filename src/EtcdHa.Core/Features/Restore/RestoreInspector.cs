@@ -145,7 +145,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         }
 
         _newestKnown ??= Math.Max(origin.HighestRevision, state.NewestRevisionOf(state.Pending));
-        OldHosts oldHosts = state.Pending.Length == 0 ? OldHosts.None : await FindOldHostsAsync(state, isResumed, cancellationToken);
+        OldHosts oldHosts = await FindOldHostsAsync(state, isResumed, cancellationToken);
         long sourceRevision = state.NewestRevisionOf(state.Pending.Where(member => member == state.Source.Survivor));
         return state with
         {
@@ -249,6 +249,11 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     {
         _isResumed = isResumed;
         var search = new OldHostSearch(context, request, state, isResumed);
+        if (state.Pending.Length == 0)
+        {
+            return await search.FindReturnedAsync(cancellationToken);
+        }
+
         if (_oldHosts is { } last && context.Clock.GetElapsedTime(last.At) <= OldHostsMaxAge)
         {
             return await search.InspectAgainAsync(last.Hosts, host => host.HasAnswered, cancellationToken);

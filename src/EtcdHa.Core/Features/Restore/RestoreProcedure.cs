@@ -67,6 +67,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         EtcdTopology restored = desired;
         Installer installer = Restore.Installer(state, () => restored);
         bool hadAlarms = false;
+        PhaseAction requireOldHostsGone =
+            token => Task.Run(() => state.OldHosts.RequireGone(request.Original ?? Topology, Context.StagingPath), token);
         return new(Summary(state),
         [
             new("find-restore-tool", "Check that the hosts can run the restore tool of the etcd image")
@@ -74,7 +76,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Preconditions =
                 [
                     token => RequireStoppableAsync(state, token),
-                    token => Task.Run(() => state.OldHosts.RequireGone(request.Original ?? Topology, Context.StagingPath), token),
+                    requireOldHostsGone,
                     token => Task.Run(() => Restore.Checks.RequireRestorable(state), token),
                     token => ApiServers.RequireOriginalGoneAsync(token),
                     async token => await ApiServers.RequireEncryptionKeysAsync(
@@ -138,8 +140,10 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             },
             new("update-topology", "Record the restored cluster's members, initial-cluster-token and ID in the topology")
             {
-                // The choice of the source comes last, because the commands in its refusal work only if the other checks pass.
-                Preconditions = [token => Restore.RequireInstallableAsync(state, token), _ => RequireChosenSource(state)],
+                // A resumed restore may begin here. The choice of the source comes last, because the commands in its refusal work only if
+                // the other checks pass.
+                Preconditions =
+                    [requireOldHostsGone, token => Restore.RequireInstallableAsync(state, token), _ => RequireChosenSource(state)],
                 Pending =
                 [
                     .. Change.OnWorkstation("update the topology"),

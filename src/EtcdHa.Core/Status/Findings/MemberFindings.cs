@@ -311,6 +311,12 @@ internal static class MemberFindings
             return null;
         }
 
+        // A restore has raised the revision of this data, and nothing was written to it since.
+        if (host.Restore is { } restore && host.IsRestoredBy(restore) && revision == restore.Revisions.First)
+        {
+            revision = restore.Revisions.NewestKnown;
+        }
+
         long? clusterRevision = facts.Data.Compared.Max(row => row.Revision);
         if (clusterRevision is null)
         {

@@ -7,6 +7,7 @@ using EtcdHa.Core.Documents.DesiredState;
 using EtcdHa.Core.Host.ControlPlane;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.PrintedCommands;
+using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Status.Advice;
 using EtcdHa.Core.Status.Facts;
 using EtcdHa.Core.Transport.Shell;
@@ -229,7 +230,8 @@ internal sealed class UnfinishedRestore(StatusFacts facts, ExaminedHost[] marked
         }
 
         bool hasOtherMembers = FreshnessRule.MemberDifferences(facts).Any() || facts.MemberList?.Any(entry => entry.IsLearner) == true;
-        return hasOtherMembers ? null : resume.If(Questions.RestoreIsWanted);
+        bool isOldClusterServing = facts.HasQuorum && !IsRestoredServing;
+        return hasOtherMembers || isOldClusterServing ? null : resume.If(Questions.RestoreIsWanted);
     }
 
     private bool IsSourceUsable(EtcdMember? survivor)
@@ -351,18 +353,22 @@ internal sealed class UnfinishedRestore(StatusFacts facts, ExaminedHost[] marked
     // The cluster went on accepting writes between the undo snapshot and its stop. Of equal copies, a local one needs no download.
     private DataCopy? FindNewerCopyThan(DataCopy? undoSnapshot)
     {
-        long? known = undoSnapshot?.Revision;
-        return facts.Copies.Where(copy => IsFromBeforeRestore(copy) && (known is null || copy.Revision > known))
-            .MaxBy(copy => (copy.Revision, copy is FileCopy));
+        Func<DataCopy, bool> isCandidate = undoSnapshot?.Revision is null ? IsOfThisHistory : copy => Continues(copy, undoSnapshot);
+        return facts.Copies.Where(IsFromBeforeRestore).Where(isCandidate).MaxBy(copy => (copy.Revision, copy is FileCopy));
     }
 
+    // A restore starts its data above every revision that it has seen.
     private bool IsFromBeforeRestore(DataCopy copy)
-    {
-        bool isUsable = copy.IsReadable && copy.Problem is null && copy.Damaged is null;
-        bool isOfThisHistory = copy.Relation is Relation.History or Relation.RolledBack;
+        => copy.IsReadable && copy.Problem is null && copy.Damaged is null && copy.Revision < _record.Revisions.First;
 
-        // A restore starts its data above every revision that it has seen.
-        return isUsable && isOfThisHistory && copy.Revision < _record.Revisions.First;
+    private static bool IsOfThisHistory(DataCopy copy) => copy.Relation is Relation.History or Relation.RolledBack;
+
+    // A copy from another timeline can have a higher revision, although it lacks the snapshot's writes.
+    private static bool Continues(DataCopy copy, DataCopy snapshot)
+    {
+        bool isRelated = IsOfThisHistory(copy) || (copy.Owner == Ownership.Ours && copy.Relation == snapshot.Relation);
+        bool isOnOtherTimeline = copy.Timeline is { } own && snapshot.Timeline is { } saved && !own.Is(saved);
+        return isRelated && !isOnOtherTimeline && copy.Revision - snapshot.Revision is > 0 and < ClusterRecord.MinimumBump;
     }
 
     // Returns the step that starts the API servers and deletes the working files. Each command is safe on each of the step's hosts.

@@ -107,6 +107,27 @@ public sealed class UnfinishedRestoreTests
     }
 
     [Fact]
+    public void The_undo_does_not_prefer_data_that_only_an_earlier_restore_has_given_a_higher_revision()
+    {
+        const string Renamed = "/var/lib/etcd.20261124T051951Z/member/snap/db";
+        const string GivenUp = "/var/lib/etcd.20261123T010000Z/member/snap/db";
+        StatusFacts facts = ModelFacts.Of(
+            new([Stopped, Stopped, Stopped], Unfinished.RestoreSwapped),
+            Recording(record => record with { UndoSnapshot = "undo.db", Revisions = new(2_000_000_000, 3_000_000_000) }))
+            .WithHosts(host => host.WithPosition(host.Position! with { Revision = 3_000_000_000 }));
+        SavedSnapshot undo = new(ModelFacts.Snapshot(facts.Topology, Path.Combine(ModelFacts.StagingPath, "undo.db"), revision: 63));
+        OtherDatabase[] old = [Database(Renamed, 67), Database(GivenUp, 2_000_000_000)];
+        facts = Casebook.WithFirstHost(facts with { Snapshots = [undo] }, host => host with { OtherDatabases = old });
+
+        EtcdAction first = ClusterStatus.Of(facts).NextSteps.First(step => step.Condition.HasFlag(ChangeIsUnwanted));
+
+        Assert.Equal(Renamed, first.Parameters["Source"]);
+
+        OtherDatabase Database(string path, long revision)
+            => new(path) { Content = ModelFacts.Snapshot(facts.Topology, path, revision), ClusterId = facts.ClusterId };
+    }
+
+    [Fact]
     public void The_resume_has_the_path_of_the_snapshot_that_the_staging_folder_remembers()
     {
         StatusFacts facts = ModelFacts.Of(StoppedNodes);

@@ -106,6 +106,41 @@ public sealed class LostHostTests(OwnClusters clusters)
         void Return() => Interlocked.Exchange(ref partition, null)?.Dispose();
     }
 
+    // The first fault ends the restore before it updates the topology, and the second one after that.
+    [LabTheory]
+    [InlineData("mkdir /var/lib/etcd/restore/started", "rmdir /var/lib/etcd/restore/started")]
+    [InlineData("cd /etc/kubernetes; mount -o bind,ro manifests manifests", "umount /etc/kubernetes/manifests")]
+    public void A_restore_that_has_replaced_the_data_is_not_finished_while_the_lost_hosts_have_a_quorum(string fault, string undo)
+    {
+        const string Resume = "T | Restore-EtcdCluster -FromMember infra0 -SingleMember -ClusterName \"$(T)\"";
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);
+        using var folder = OperatorFolder.Build(clusters.Reset() + "/operator");
+        hosts[0].Ctl("ctl put kept before");
+        string lost = $"{{ {hosts[1].Address}, {hosts[2].Address} }}";
+        using (Firewall.DropBetweenHosts($"ip saddr {hosts[0].Address} ip daddr {lost}"))
+        using (Firewall.Drop($"ip daddr {lost}"))
+        using (hosts[0].Inject("true", undo))
+        {
+            folder.Session.Set("fault", new Action(() => hosts[0].Root(fault)));
+            Assert.NotEmpty(folder.Run(
+                $"{Restore} 6>&1 | ForEach-Object {{ if (\"$_\" -match 'build-data: Completed') {{ $fault.Invoke() }} }}").Errors);
+        }
+
+        hosts[0].Root("test ! -e /var/lib/etcd/restore/data");
+        hosts[1].Ctl("ctl put kept after");
+
+        Assert.Equal("RestoreOriginalRunning", folder.ErrorOf(Resume));
+
+        hosts[0].Root($"test ! -e {MemberData.Manifest}");
+        EtcdClusterStatus status = folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+        Assert.DoesNotContain(status.NextSteps, step => step.Kind == EtcdActionKind.Restore && step.DataLoss is null or "");
+        Assert.DoesNotContain(status.Findings, finding => finding.Id == EtcdFindingId.MemberDataNewer);
+
+        Parallel.ForEach(hosts.Skip(1), host => host.Root($"rm {MemberData.Manifest}; while pgrep -x etcd; do sleep 0.2; done"));
+        folder.Succeed(Resume);
+        Assert.Equal("before", hosts[0].Kept());
+    }
+
     [LabFact]
     public void An_open_peer_port_causes_only_a_warning_if_its_address_is_named_as_lost()
     {
