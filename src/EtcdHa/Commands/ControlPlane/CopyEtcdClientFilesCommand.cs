@@ -112,13 +112,16 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
     {
     }
 
-    // Only the etcd hosts can show whether the staged CA is still the CA that the cluster uses.
+    // Only the etcd hosts can show whether the staged CA is still the CA that the cluster uses. A topology that was written
+    // anew for a running cluster looks like a new one, so its CA must not replace another unchecked.
     private protected override async Task GuardHostsAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         bool isNewCluster = cluster.Topology is { ClusterId: null, ManagedBy: EtcdManager.EtcdHa };
-        if (!isNewCluster)
+        if (!isNewCluster || ReplaceCa)
         {
-            await cluster.GuardAsync(new(ClusterOperation.ConfigureClients, []), run: null, cancellationToken);
+            // The guard refuses the host of another cluster only if it is a target.
+            IReadOnlyList<EtcdMember> targets = isNewCluster ? cluster.Topology.Members : [];
+            await cluster.GuardAsync(new(ClusterOperation.ConfigureClients, targets), run: null, cancellationToken);
         }
     }
 

@@ -1,5 +1,6 @@
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Lab.Tests.Runbooks;
+using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
@@ -28,6 +29,26 @@ public sealed class BeforeKubeadmInitTests(OwnClusters clusters) : RunbookTest(c
         Succeed("Copy-EtcdClientFiles ./etcd.yaml");
         Assert.Equal([true], Succeed(Test + " -Quiet").As<bool>());
         RequireControlPlaneAccess();
+    }
+
+    [LabFact]
+    public void ReplaceCa_in_a_new_folder_does_not_take_the_running_cluster_s_CA_from_the_control_plane()
+    {
+        BuildByGuide();
+        string members = string.Join(", ", Members.Select(host => $"{host.Name}={host.Address}"));
+        Succeed($"New-EtcdTopology {members} -KubernetesVersion v1.36.3 -SshUser ubuntu | Export-EtcdTopology ./etcd.yaml");
+        Succeed("New-EtcdKubeadmConfig ./etcd.yaml | New-EtcdCertificateSet");
+        string before = ControlPlane.Sha256($"{Pki}/etcd/ca.crt");
+
+        ScriptResult result = Workstation.Session.Run(
+            $"Copy-EtcdClientFiles ./etcd.yaml ubuntu@{ControlPlane.Address} -ReplaceCa", OperatorFolder.Timeout);
+
+        Assert.Equal(before, ControlPlane.Sha256($"{Pki}/etcd/ca.crt"));
+        Assert.Contains("HostBelongsToOtherCluster", result.ErrorIds);
+
+        Parallel.ForEach(Members, host => host.Root("/usr/lib/etcdha-lab/reset"));
+        Succeed($"Copy-EtcdClientFiles ./etcd.yaml ubuntu@{ControlPlane.Address} -ReplaceCa");
+        Assert.NotEqual(before, ControlPlane.Sha256($"{Pki}/etcd/ca.crt"));
     }
 
     private EtcdExternalEndpoint[] Rows() => [.. Succeed(Test + " -ErrorAction Ignore").As<EtcdExternalEndpoint>()];
