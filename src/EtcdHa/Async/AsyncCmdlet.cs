@@ -63,5 +63,15 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     private protected virtual bool TryCollect(object? output) => Verdict?.TryCollect(output) == true;
 
     private void Run(Func<IPipeline, CancellationToken, Task> work)
-        => new PipelinePump(this, TryCollect, _work, _stop.Token) { UndoTimeout = () => UndoTimeout }.Run(work);
+        => new PipelinePump(this, TryCollect, _work, _stop.Token) { UndoTimeout = () => UndoTimeout, CheckForStop = CheckForStop }
+            .Run(work);
+
+    // After an earlier Select-Object -First has ended the input, PowerShell no longer calls StopProcessing.
+    private void CheckForStop()
+    {
+        if (Stopping)
+        {
+            StopProcessing();
+        }
+    }
 }

@@ -39,6 +39,9 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryCollec
     /// <inheritdoc cref="AsyncCmdlet.UndoTimeout"/>
     public Func<TimeSpan?> UndoTimeout { get; init; } = () => null;
 
+    /// <summary>Cancels the stop token if the operator has pressed Ctrl+C. It is called on the pipeline thread.</summary>
+    public required Action CheckForStop { get; init; }
+
     public TimeSpan PromptTime
     {
         get
@@ -68,6 +71,7 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryCollec
         catch (Exception e)
         {
             _closed = true;
+            CheckForStop();
             EndEarly(task);
             CompleteActivities();
             if (e is OperationCanceledException && stop.IsCancellationRequested)
@@ -157,6 +161,7 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryCollec
         Action? call;
         do
         {
+            CheckForStop();
             if (Stopwatch.GetElapsedTime(_lastWaitReport) >= QuietTime && _openActivities.Keys.All(id => id == WaitActivityId))
             {
                 _lastWaitReport = Stopwatch.GetTimestamp();
@@ -166,7 +171,7 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryCollec
                 cmdlet.WriteProgress(record);
             }
         }
-        while (!_calls.TryTake(out call, (int)QuietTime.TotalMilliseconds / 2, stop));
+        while (!_calls.TryTake(out call, (int)QuietTime.TotalMilliseconds / 4, stop));
 
         return call;
     }

@@ -138,6 +138,16 @@ public sealed class AsyncCmdletTests : IDisposable
         Assert.Equal(PSInvocationState.Stopped, stopped.State);
     }
 
+    [Theory]
+    [InlineData("1 | Invoke-Pump $probe")]
+    [InlineData("1, 2 | Select-First | Invoke-Pump $probe")]
+    public void Ctrl_C_is_noticed_also_after_an_earlier_command_has_ended_the_input(string script)
+    {
+        Stopped stopped = StopWhileRunning((_, token) => Task.Delay(Timeout.Infinite, token), script);
+
+        Assert.True(stopped.Probe.WasInterrupted);
+    }
+
     [Fact]
     public void A_task_that_honours_cancellation_leaves_no_error()
     {
@@ -380,11 +390,11 @@ public sealed class AsyncCmdletTests : IDisposable
         return _session.Invoke(script);
     }
 
-    private Stopped StopWhileRunning(Func<IPipeline, CancellationToken, Task> work)
+    private Stopped StopWhileRunning(Func<IPipeline, CancellationToken, Task> work, string script = "Invoke-Pump $probe")
     {
         var probe = new PumpProbe { Work = work };
         _session.Runspace.SessionStateProxy.SetVariable("probe", probe);
-        using PowerShell shell = _session.Create("Invoke-Pump $probe");
+        using PowerShell shell = _session.Create(script);
         IAsyncResult running = shell.BeginInvoke();
         Assert.True(probe.Started.Task.Wait(HangGuard.Limit));
         HangGuard.Run(shell.Stop);

@@ -7,6 +7,8 @@ namespace EtcdHa.Tests.Async;
 /// <summary>Gives a test cmdlet its work, and records what happened to the cmdlet.</summary>
 public sealed class PumpProbe
 {
+    public bool WasInterrupted { get; set; }
+
     internal Func<IPipeline, CancellationToken, Task> Work { get; init; } = (_, _) => Task.CompletedTask;
 
     public TaskCompletionSource Started { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -40,6 +42,7 @@ public sealed class InvokePumpCommand : AsyncCmdlet
     protected override void Dispose(bool disposing)
     {
         base.Dispose(disposing);
+        Probe.WasInterrupted = IsInterrupted;
         Probe.Disposed.TrySetResult();
     }
 }
