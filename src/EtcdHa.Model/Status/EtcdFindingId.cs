@@ -204,7 +204,7 @@ public enum EtcdFindingId
     /// <summary>An API server's cache is ahead of etcd, as after a restore without a restart of the control plane.</summary>
     ApiServerCacheStale,
 
-    /// <summary>An API server's --etcd-servers does not lead to this cluster, or has endpoints that are not members.</summary>
+    /// <summary>An API server's --etcd-servers does not lead to this cluster, has only one member, or has non-members.</summary>
     ApiServerEndpointsWrong,
 
     /// <summary>An API server does not answer requests, although etcd is healthy. It may only need time after an outage.</summary>

@@ -199,7 +199,11 @@ internal static class FreshnessRule
 
     private static IEnumerable<string> OnOtherHosts(ClusterFacts facts)
         => facts.Topology.Members.Where(facts.Membership.AnswersFromOtherHost)
-        .Select(member => $"{member} answers at {member.ClientUrl(facts.Topology)}, but does not run on the host {member.Address}");
+        .Select(member => $"{member} answers at {UrlOf(facts, member)}, but does not run on the host {member.Address}");
+
+    // A member that does not answer at the topology's URL is checked at the one in the member list.
+    private static string UrlOf(ClusterFacts facts, EtcdMember member)
+        => facts.View.Find(member)?.Health?.Endpoint ?? member.ClientUrl(facts.Topology);
 
     private static IEnumerable<string> CaDifferences(ClusterFacts facts, ClusterOperation operation)
     {

@@ -27,7 +27,8 @@ internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck hos
         {
             if (host.ApiServer is { } server && host.Failure is null)
             {
-                findings.AddRange(new ApiServerFindings(facts, host, server).DiagnoseHost());
+                ApiServerFindings rules = new(facts, host, server);
+                findings.AddRange([.. rules.DiagnoseHost(), .. rules.FindSingleEndpoint()]);
             }
         }
 
@@ -127,6 +128,20 @@ internal sealed class ApiServerFindings(StatusFacts facts, ControlPlaneCheck hos
 
         // The API server works, or nothing shows otherwise while Kubernetes uses the cluster.
         return [.. DiagnoseEndpoints(), .. Answers.WrongNames.Select(ReportWrongName)];
+    }
+
+    // A restore to one member leaves the API servers like this. One that shares its host with the member fails with it anyway.
+    private IEnumerable<Finding> FindSingleEndpoint()
+    {
+        EtcdTopology topology = facts.Topology;
+        EtcdMember? only = topology.Members.FirstOrDefault(member => server.Servers.SequenceEqual([member.ClientUrl(topology)]));
+        bool hasOthers = topology is { ManagedBy: EtcdManager.EtcdHa, Members.Count: > 1 } && facts.HasQuorum;
+        if (only is not null && hasOthers && !host.Addresses.Contains(only.Address))
+        {
+            yield return new(
+                ApiServerEndpointsWrong, Warning, host.Host, $"--etcd-servers has only {only}, so the API server fails with that member",
+                facts.Commands.OnControlPlane(host, facts.Commands.UpdateApiServers()));
+        }
     }
 
     private IEnumerable<Finding> DiagnoseEndpoints()

@@ -113,7 +113,7 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
     }
 
     // Only the etcd hosts can show whether the staged CA is still the CA that the cluster uses. A topology that was written
-    // anew for a running cluster looks like a new one, so its CA must not replace another unchecked.
+    // again for a running cluster looks like a new one, so its CA must not replace another unchecked.
     private protected override async Task GuardHostsAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         bool isNewCluster = cluster.Topology is { ClusterId: null, ManagedBy: EtcdManager.EtcdHa };

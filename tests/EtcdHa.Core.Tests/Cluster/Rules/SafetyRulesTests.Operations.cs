@@ -245,6 +245,17 @@ public sealed partial class SafetyRulesTests
     }
 
     [Fact]
+    public void A_member_that_has_left_its_host_is_reported_with_the_URL_at_which_it_has_answered()
+    {
+        const string Url = "https://10.0.0.9:2379";
+        ClusterFacts facts = Status.Diagnosis.FactEdits.WithHealth(
+            Status.Diagnosis.FactEdits.Healthy, row => row.Member!.Name == "infra2" ? row with { Endpoint = Url } : row);
+        ClusterFacts moved = With(facts, Empty(facts.Topology, 2));
+
+        Wording.Mentions(Text(FreshnessRule.UnlistedMembersRefusal, moved, Operate), $"infra2 answers at {Url}");
+    }
+
+    [Fact]
     public void Each_difference_from_the_member_list_refuses_the_operations_that_depend_on_it()
     {
         ClusterOperation[] membership = [AddMember, RemoveMember, RepairMember, ChangeMember];

@@ -74,6 +74,7 @@ internal static class KubernetesCases
         ["kubernetes: the manifest was moved away"] = () => With(Idle, Host(Absent, answers: null)),
         ["kubernetes: old endpoints"] = () => With(Idle, Host(Exited, OldEndpoints)),
         ["kubernetes: old endpoints on an unlisted host"] = () => With(Used, OnMember(Host(Exited, OldEndpoints))),
+        ["kubernetes: the only endpoint is one member"] = () => With(Used, Host(WithOneEndpoint, Working)),
         ["kubernetes: a closed client port"]
             = () => With(Idle, Host(Exited, Down with { Endpoints = [Working.Endpoints[0] with { Error = "no answer within 5 s" }] })),
         ["kubernetes: an expired client certificate"]
@@ -140,6 +141,15 @@ internal static class KubernetesCases
 
     private static ApiServerFacts WithNewerEncryption
         => Running with { Processes = [new(1, 1, []) { NewerEncryptionFile = "/etc/kubernetes/enc/enc.yaml" }] };
+
+    private static ApiServerFacts WithOneEndpoint
+    {
+        get
+        {
+            string text = ApiServerManifestTests.OfKubeadm.Replace(",https://10.0.0.7:2379", "", StringComparison.Ordinal);
+            return Running with { Manifest = ApiServerManifest.Read(text), Text = text };
+        }
+    }
 
     private static ApiServerAnswers Working => new([new("https://10.0.0.6:2379", First)]) { Works = true };
 
