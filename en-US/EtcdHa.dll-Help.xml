@@ -3042,7 +3042,7 @@
     </command:details>
     <maml:description>
       <maml:para>Get-EtcdCluster reports ClusterDataLost if a cluster is below a revision that it had reached, or lacks the key /etcdha/cluster-uid. EtcdHa cannot know whether that is a loss, a rollback on purpose or a false alarm. If you need the earlier data, restore it with Restore-EtcdCluster. If the present data is correct, run this cmdlet.</maml:para>
-      <maml:para>The cmdlet records on every host that the cluster goes on with its present data, and writes the UID key if it is missing. It restarts nothing and deletes nothing. The cluster keeps its UID, and you can still restore the earlier backups by their file names. All members that have data must be healthy, and all hosts must be reachable.</maml:para>
+      <maml:para>The cmdlet records on every host that the cluster goes on with its present data, and writes the UID key if it is missing. It restarts nothing and deletes nothing. The cluster keeps its UID, and you can still restore the earlier backups by their file names. All members that have data must be healthy, and all hosts must be reachable. If the topology has a backup schedule, the hosts then take a backup of the present data.</maml:para>
       <maml:para>Get-EtcdCluster also reports ClusterDataLost if the ConfigMap kubeadm-config is missing, and the namespace kube-system is younger than the set-up of a control plane node. The cmdlet then writes the key /etcdha/kept-data, which ends that finding on every workstation.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DataLossRollback.</maml:para>

@@ -202,7 +202,7 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Takes the first backup of a cluster that was just installed or restored. Recent backups of a previous cluster on the same hosts do
+    /// Takes the first backup of a cluster whose timeline has just begun. Recent backups of a previous cluster on the same hosts do
     /// not prevent this backup.
     /// </summary>
     public Task TakeFirstBackupAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)

@@ -4,13 +4,14 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Rules;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host.Records;
 using EtcdHa.Core.Host.Sessions;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
 /// <summary>
-/// Ends a break by making its timeline the cluster's, and marks emptied data as kept. The UID, the data and the backups stay as they are.
+/// Ends a break by making its timeline the cluster's, and marks emptied data as kept. The UID, the data and the earlier backups stay.
 /// </summary>
 /// <param name="clusterName">The name that the operator typed to confirm.</param>
 internal sealed class KeepDataProcedure(ClusterContext context, KeepDataRequest request, string clusterName)
@@ -35,6 +36,13 @@ internal sealed class KeepDataProcedure(ClusterContext context, KeepDataRequest 
                 ],
                 Apply = token => KeepAsync(broken, token),
             });
+
+            // Until then, the best backup has the data that the operator has just given up.
+            phases.Add(new Phase("take-backup", "Take a scheduled backup of the present data")
+            {
+                Pending = Change.On(Topology.Members, "run the backup service"),
+                Apply = token => new BackupSchedule(Context).TakeFirstBackupAsync(Topology.Members, token),
+            }.When(Topology.BackupSchedule is not null));
             notes.Add($"Possible loss: {broken.Evidence}.");
             notes.Add("Backups: the backups from before the loss stay, and can still be restored by their file names.");
         }

@@ -15,7 +15,8 @@ namespace EtcdHa.Commands;
 /// data, restore it with Restore-EtcdCluster. If the present data is correct, run this cmdlet.</para>
 /// <para>The cmdlet records on every host that the cluster goes on with its present data, and writes the UID key if it is missing. It
 /// restarts nothing and deletes nothing. The cluster keeps its UID, and you can still restore the earlier backups by their file names. All
-/// members that have data must be healthy, and all hosts must be reachable.</para>
+/// members that have data must be healthy, and all hosts must be reachable. If the topology has a backup schedule, the hosts then take
+/// a backup of the present data.</para>
 /// <para>Get-EtcdCluster also reports ClusterDataLost if the ConfigMap kubeadm-config is missing, and the namespace kube-system is younger
 /// than the set-up of a control plane node. The cmdlet then writes the key /etcdha/kept-data, which ends that finding on every
 /// workstation.</para>

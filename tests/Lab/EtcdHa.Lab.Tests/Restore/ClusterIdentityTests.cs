@@ -75,6 +75,25 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void The_best_scheduled_backup_has_the_data_that_the_operator_has_kept()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        MemberData.WhileStopped(hosts, "cp -a /var/lib/etcd/member /var/lib/etcd/earlier");
+        folder.Succeed("T | Test-EtcdClusterHealth -Wait");
+        hosts[0].Ctl("for i in $(seq 20); do ctl put given-up $i; done");
+        folder.Succeed("T | Register-EtcdBackupSchedule");
+        MemberData.WhileStopped(hosts, "cd /var/lib/etcd; rm -r member; mv earlier member");
+        folder.Succeed("T | Test-EtcdClusterHealth -Wait");
+
+        folder.Succeed($"T | Confirm-EtcdClusterData {Name}");
+
+        long[] revisions = [.. folder.Succeed("(T | Get-EtcdBackup).Revision").As<long>()];
+        Assert.InRange(revisions[0], 1, 10);
+        Assert.Contains(revisions, revision => revision > 20);
+    }
+
+    [LabFact]
     public void Two_operators_get_the_same_UID_and_it_survives_a_restore_from_the_last_member_with_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
