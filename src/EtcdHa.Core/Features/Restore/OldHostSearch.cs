@@ -75,7 +75,8 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     {
         IReadOnlyList<LostHost>?[] recorded = await Task.WhenAll(
             state.Members.Select(member => context.Hosts.QueryIfReachableAsync(member, LostHost.Query, cancellationToken)));
-        LostHost[] lost = [.. recorded.SelectMany(hosts => hosts ?? []).Where(host => host.ClusterId != state.Desired.ClusterId).Distinct()];
+        LostHost[] lost =
+            [.. recorded.SelectMany(hosts => hosts ?? []).Where(host => host.ClusterId != state.Desired.ClusterId).Distinct()];
         if (lost.Length == 0)
         {
             return OldHosts.None;
